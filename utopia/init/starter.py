@@ -7,6 +7,8 @@ import re
 from pathlib import Path
 
 from utopia.base import reading_files
+from utopia.init.dockerfiles import languages
+from utopia.init.dockerfiles.project import Project
 from utopia.model.definition import command
 
 PROGRAM = '''\
@@ -37,26 +39,30 @@ ThreadingHTTPServer(("", port), Handler).serve_forever()
 _PLATFORM_IMAGE = "ARG REGISTRY={registry}\nFROM $REGISTRY/base/debian\n"
 _PUBLIC_IMAGE = "FROM python:3-slim\n"
 _REST = 'ENV PORT=8080\nCOPY app.py /app/\nCMD ["python3", "/app/app.py"]\n'
-_LANGUAGES = {  # a file of the project -> base image, and the command that installs its dependencies
-    "requirements.txt": ("python:3", "pip install -r requirements.txt"),
-    "Gemfile": ("ruby:3", "bundle install"),
-    "package.json": ("node:lts", "npm install"),
-}
+_BASES = {"Python": ("python:3", "pip install -r requirements.txt"), "Node": ("node:lts", "npm install")}
+_EXAMPLES = {"Java": ("Spring Boot", "spring-boot"), "Ruby": ("Rails", "rails"), "PHP": ("PHP", "php")}
+_BUILDPACK = (
+    "For this language, `init` adds no production mode, database, secret key, compiled assets or migrations.",
+    "If a buildpack did that, see docs/develop/frameworks.md#move-from-heroku.",
+)
 
 
 def proposal(folder: Path) -> list[str]:
-    """Return a Dockerfile to start from, if the folder has a Procfile with a web process."""
+    """Return the example for the folder's language, or else a Dockerfile for the web process of its Procfile."""
+    language = next(iter(languages.found(Project(folder))), "")
+    if language in _EXAMPLES:
+        title, name = _EXAMPLES[language]
+        return [f"For {title}, start with Dockerfile and utopia.yaml of our examples/{name}.", *_BUILDPACK]
     file = folder / "Procfile"
     text = reading_files.text(file, errors="replace") if file.is_file() else ""
     web = re.search(r"^web:[ \t]*(\S.*)", text, re.MULTILINE)
     if web is None:
         return []
-    known = (found for name, found in _LANGUAGES.items() if (folder / name).is_file())
-    base, install = next(known, ("YOUR_BASE_IMAGE", "YOUR_BUILD_COMMAND"))
+    base, install = _BASES.get(language, ("YOUR_BASE_IMAGE", "YOUR_BUILD_COMMAND"))
     start = command.start(web[1])
     lines = [f"FROM {base}", "WORKDIR /app", "COPY . .", f"RUN {install}"]
     lines += [*(f"ENV {name}={value}" for name, value in start.variables.items()), f"CMD {json.dumps(start.arguments)}"]
-    return ["For your Procfile, start with this one:", *(f"  {line}" for line in lines)]
+    return ["For your Procfile, start with this one:", *(f"  {line}" for line in lines), *_BUILDPACK]
 
 
 def is_empty(folder: Path) -> bool:

@@ -13,7 +13,7 @@ from utopia.client.screen.output import Screen
 HELP = "Create utopia.yaml: try the application, and detect its settings"
 
 _NEWER: dict[str, Any] = {  # options that callers of an earlier release do not pass
-    **dict.fromkeys(("team", "project"), ""),
+    **dict.fromkeys(("team", "project", "dockerfile"), ""),
     **dict.fromkeys(("compose", "profile", "database"), ()),
     **dict.fromkeys(("no_compose", "no_pull", "keep_names", "no_trial", "offline"), False),
 }
@@ -24,6 +24,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--yes", action="store_true", help="ask nothing")
     parser.add_argument("--from", dest="source", metavar="TEAM/NAME", help="copy from a running application")
     parser.add_argument("--context", default="", metavar="FOLDER", help="the build context, from the file's folder")
+    parser.add_argument("--dockerfile", default="", metavar="FILE", help="the Dockerfile, from the file's folder")
     parser.add_argument("--command", default="", metavar="TEXT", help="start this instead of the image's CMD")
     parser.add_argument(
         "--config",
@@ -114,7 +115,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         raise UsageError(what, "leave out the option; you can write `project: NAME` into the new file")
     if args.source:
         return ending.finish(args, screen, saved, Outcome(text=copying.text(args, screen)))
-    if starter.is_empty(folder) and not args.context:
+    if starter.is_empty(folder) and not (args.context or args.dockerfile):
         starter.write(folder, saved.registry)
         screen.line("The folder was empty. Created a small web server: app.py, Dockerfile.")
     return ending.finish(args, screen, saved, describing.outcome(args, screen, folder, saved))

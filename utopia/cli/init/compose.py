@@ -48,9 +48,11 @@ def project(args: argparse.Namespace, screen: Screen, folder: Path) -> Project |
     """Return the Compose project to convert, or None if the command is about a single container."""
     shell = {**os.environ, **dict(args.config)}
     is_wanted = bool(args.compose or args.profile)
-    is_single = args.no_compose or args.source or args.context or args.command or Path(args.file).name != _USUAL_FILE
+    is_single = args.no_compose or args.source or args.context or args.dockerfile or args.command
+    is_single = is_single or Path(args.file).name != _USUAL_FILE
     if is_wanted and is_single:
-        what = "--compose and --profile cannot be combined with --no-compose, --from, --context, --command or -f"
+        what = "--compose and --profile cannot be combined with --no-compose, --from, --context, --dockerfile, "
+        what += "--command or -f"
         raise UsageError(what, "leave out one of them")
     if is_single or not (is_wanted or loading.is_project(folder, shell)):
         return None

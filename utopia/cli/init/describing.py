@@ -32,10 +32,12 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
     """Return the file for the folder's Dockerfile. Write that first, if it is missing."""
     commands = _procfile(screen, Path(args.file).with_name("Procfile"))
     commands |= {"command": args.command} if args.command else {}
-    has_recipe = args.context or (folder / "Dockerfile").is_file()
+    has_recipe = args.context or args.dockerfile or (folder / "Dockerfile").is_file()
     draft = None if has_recipe else source.drafted(folder, commands.get("command", ""), saved.registry)
     team, name, reason = identity.of(args, screen, folder, saved)
     given: dict[str, Any] = {"name": name, "team": team, "build": args.context, "config": dict(args.config)} | commands
+    if args.dockerfile:
+        given["build"] = {"context": args.context or ".", "dockerfile": args.dockerfile}
     _checked(args, databases.with_named(given, args.database))
     files, reserved = _env_files(args)
     passed = {name: value for each in files.values() for name, value in each.items()}

@@ -84,13 +84,14 @@ class Trier:
 
     def _changed(self, changes: Sequence[Change]) -> str:
         """Return the image of a copy that has the changes, or "" if there can be none."""
-        if self.build.dockerfile.parent != self.build.context:
+        if not self.build.dockerfile.is_relative_to(self.build.context):
             return ""
         with tempfile.TemporaryDirectory(prefix="utopia-") as folder:
             try:
                 if pasting.copy(self.build, changes, Path(folder)):
+                    file = self.build.dockerfile.relative_to(self.build.context).as_posix()
                     title = "Building the image from a copy with the lines that are suggested below..."
-                    return self._built(title, Path(folder), replace(self.build.settings, context="."))
+                    return self._built(title, Path(folder), replace(self.build.settings, context=".", dockerfile=file))
             except OSError as error:
                 self.screen.warn(f"cannot copy {error.filename}: {error.strerror}")
             except UtopiaError as error:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from utopia.init.dockerfiles import go, node, python, static
+from utopia.init.dockerfiles import go, node, python, static, workspaces
 from utopia.init.dockerfiles.draft import Draft
-from utopia.init.dockerfiles.project import Project
+from utopia.init.dockerfiles.project import NoCommandError, Project, UnclearError
+from utopia.model import names
 
 _SIGNS = {  # the first one counts: many projects have a package.json only for their scripts and styles
     "PHP": ("composer.json", "*.php", "public/index.php"),
@@ -51,6 +52,14 @@ def draft(project: Project) -> Draft | None:
     first = next(iter(signs), "")
     if first not in _DRAFTS:
         return None
-    made = _DRAFTS[first](project)
+    notes = workspaces.check_member(project, first)
+    try:
+        made = _DRAFTS[first](project)
+    except NoCommandError as error:
+        if not (members := workspaces.members(project, first)):
+            raise
+        steps = [*dict.fromkeys(workspaces.starting(project, first, each) for each in members)]
+        steps.sort(key=lambda step: step.endswith("TEXT"))
+        raise UnclearError(f"{error.cause}; it is a workspace of {names.some(members)}", *steps[:5]) from error
     left = [f"found {name} ({file}) too, which the Dockerfile does not build" for name, file in signs.items()]
-    return replace(made, notes=[*made.notes, *left[1:]])
+    return replace(made, notes=[*notes, *made.notes, *left[1:]])

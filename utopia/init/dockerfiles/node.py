@@ -5,11 +5,12 @@ from __future__ import annotations
 import re
 import shlex
 
-from utopia.init.dockerfiles import node_frameworks, node_managers, static, versions
+from utopia.init.dockerfiles import node_frameworks, node_managers, static, versions, workspaces
 from utopia.init.dockerfiles.draft import Draft, debian, layers, starting
 from utopia.init.dockerfiles.node_managers import Manager
 from utopia.init.dockerfiles.project import Document, Project, UnclearError, search
 from utopia.init.dockerfiles.versions import Version
+from utopia.model import names
 
 _USUAL = ("24", "22", "20", "18", "16")
 _NAMED = {"lts": "lts", "lts/*": "lts", "node": "current", "stable": "current", "current": "current"}
@@ -37,6 +38,9 @@ def draft(project: Project) -> Draft:
         notes.append("there is no lock file, so two builds may install different versions")
     if manager.resolves and project.program not in ("", "yarn"):
         notes.append(f"with Yarn's Plug'n'Play, only `yarn {project.program} ...` finds the dependencies")
+    members = [] if package.find("scripts", "build") else workspaces.members(project, "Node")
+    if built := [each for each in members if project.json(f"{each}/package.json").find("scripts", "build")]:
+        notes.append(f"the Dockerfile does not run the script `build` of {names.some(built)}; add a line RUN for each")
     reason = search(_NEEDS_TOOLS, project.text(manager.lock or package.name))
     lines = [f"# The slim image lacks what {reason} may need."] if reason else []
     lines += [f"FROM node:{version.tag}{'' if reason else '-slim'}{'' if isinstance(result, str) else ' AS build'}"]

@@ -84,12 +84,16 @@ class Building:
 
 @dataclass(frozen=True, slots=True)
 class Project:
-    """`command`: that of the Procfile or of `--command`. `registry`: that of the platform, if there is one."""
+    """`command`: that of the Procfile or of `--command`. `registry`: that of the platform, if there is one.
+
+    `dockerfile`: its path from the folder.
+    """
 
     folder: Path
     command: str = ""
     registry: str = ""
     building: Building = field(default_factory=Building, compare=False)
+    dockerfile: str = "Dockerfile"
 
     @property
     def program(self) -> str:

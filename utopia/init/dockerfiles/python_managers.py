@@ -47,7 +47,8 @@ def of(project: Project, pyproject: Document) -> Manager:
     if project.having("pdm.lock") and not has_list:
         cause = "found pdm.lock, but only pip, uv, Poetry and Pipenv are known"
         raise UnclearError(cause, "pdm export --prod > requirements.txt")
-    return _uv(project, pyproject) if pyproject.find("project") and not has_list else _pip(project)
+    is_declared = pyproject.find("project") or pyproject.find("tool", "uv", "workspace")
+    return _uv(project, pyproject) if is_declared and not has_list else _pip(project)
 
 
 def _pip(project: Project) -> Manager:
@@ -73,13 +74,16 @@ def _pip(project: Project) -> Manager:
 
 def _uv(project: Project, pyproject: Document) -> Manager:
     lock, wanted = project.text("uv.lock"), pyproject.get(str, "tool", "uv", "required-version")
+    is_workspace = pyproject.find("tool", "uv", "workspace")
     if lock:
-        is_workspace = pyproject.find("tool", "uv", "workspace")
         kinds = "path|directory" if is_workspace else "path|directory|editable"
         reads_code = bool(re.search(rf'source = \{{ (?:{kinds}) = "(?!\.")', lock))
     else:
-        reads_code = bool(pyproject.find("project", "dynamic") or pyproject.find("tool", "uv", "sources"))
+        reads_code = bool(
+            is_workspace or pyproject.find("project", "dynamic") or pyproject.find("tool", "uv", "sources")
+        )
     whole = f"uv sync{' --locked' if lock else ''} --no-dev --compile-bytecode"
+    whole += " --all-packages" if is_workspace and project.command else ""  # the command may start any member
     return Manager(
         name="uv",
         listed=lock or project.text(pyproject.name),

@@ -74,7 +74,7 @@ def install(code: Code, proposal: Proposal, requirement: str, why: str) -> None:
 
 def _in_dockerfile(code: Code, proposal: Proposal, line: str, why: str) -> None:
     if line not in code.dockerfile:
-        proposal.change(Change("Dockerfile", why, (line,)))
+        proposal.change(Change(code.project.dockerfile, why, (line,)))
 
 
 def _imported(code: Code, proposal: Proposal, file: str, module: str) -> None:

@@ -40,7 +40,7 @@ def add(code: Code, proposal: Proposal) -> None:
         proposal.note(
             f"the pages read {', '.join(missing)}, but the build has no value; add {example}. Visitors can read it"
         )
-    if change := declaration("Dockerfile", code.project.text("Dockerfile"), wanted):
+    if change := declaration(code.project.dockerfile, code.project.text(code.project.dockerfile), wanted):
         proposal.change(change)
 
 
