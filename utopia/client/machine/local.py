@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from utopia.base.errors import Exit, UtopiaError
-from utopia.client.machine import as_on_platform, container, docker, neighbours, probes
+from utopia.client.machine import as_on_platform, container, docker, neighbours, probes, start_failure
 from utopia.client.machine.container import Container, Options
 from utopia.model.definition import Application, Health, health_request
 from utopia.model.definition.marathon import health_host
@@ -133,6 +133,8 @@ def ended(running: Container, app: Application, when: str = "", lines: Sequence[
             cause=cause,
             next_steps=[f"raise it, for example to `memory: {2 * app.memory}`"],
         )
+    if failure := start_failure.of(running.id, running.exit_status, lines or running.last_lines()):
+        return UtopiaError(what, Exit.PROBLEM, lines=lines, cause=failure.cause, next_steps=[failure.step])
     return UtopiaError(what, Exit.PROBLEM, lines=lines)
 
 

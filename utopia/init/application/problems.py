@@ -55,6 +55,10 @@ def _open(process: Observed, attempt: Attempt, needs: Needs, dockerfile: str) ->
     lines = [printable(each.expandtabs(), 300) for each in process.lines]
     if process.second_status:
         return Open(what, lines, "each deployment runs it, so the second one would fail", (REPEATING,), Exit.OK)
+    if process.cause:
+        return Open(
+            what, lines, process.cause, (process.remedy, "then run `utopia init` again"), _status(process, attempt)
+        )
     is_answering = process.state == "listens" and process.status >= 500
     log = "\n".join(lines)
     cause, steps = versions.advice(process.lines, dockerfile)

@@ -90,6 +90,8 @@ class Observed:
     lines: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
     second_status: int | None = None
+    cause: str = ""  # why its program could not start, if its files show that
+    remedy: str = ""
     doubts: tuple[str, ...] = ()  # those of `notes` that question a guessed `health` or `private`
 
     @property

@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import Any
 
 from utopia.base.errors import UtopiaError
-from utopia.client.machine import as_on_platform, container, detection, docker, probes
+from utopia.client.machine import as_on_platform, container, detection, docker, probes, start_failure
 from utopia.client.machine.container import Container
 from utopia.client.screen import redrawing
 from utopia.init.trial import copies, logs, writes
@@ -228,6 +228,8 @@ class Process:
         log = logs.hidden(redrawing.of(output), logs.secret_texts(subject.secrets, self._variables))
         lines = tuple(line for line in log if line.strip())[-_SHOWN_LINES:]
         outside = "" if self._is_online else logs.outside(log)
+        if failure := start_failure.of(running.id, self._seen.exit_status, lines):
+            self._set(cause=failure.cause, remedy=failure.step)
         if self._second:
             self._set(second_status=self._second.seen.exit_status)
             lines = self._second.result().lines if self._seen.second_status else lines

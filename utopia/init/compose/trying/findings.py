@@ -122,7 +122,7 @@ def open_problems(drafts: Sequence[Draft], result: Result) -> dict[str, str]:
         if observed.second_status:
             found[key] = f"{observed.problem}. Each deployment runs it; {REPEATING}"
         elif observed.problem and not (is_done or is_worker or (has_moved and observed.state == "listens")):
-            cause = _lack(drafts, key, result)
+            cause = f"{observed.cause}; {observed.remedy}" if observed.cause else _lack(drafts, key, result)
             found[key] = observed.problem + (cause and f"; {cause}")
     return found
 

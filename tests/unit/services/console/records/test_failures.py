@@ -106,3 +106,10 @@ def test_the_last_lines_show_an_image_for_another_processor(line: str) -> None:
     assert "not built for the processors" in error["cause"]
     assert "linux/amd64" in error["next"][0]
     assert ends.with_log(end, [line, *["it goes on"] * 5], "a")["error"] == end["error"]
+
+
+@pytest.mark.parametrize(("error", "cause"), [("No such file or directory", "CRLF"), ("Permission denied", "execute")])
+def test_a_program_that_the_init_process_cannot_start(error, cause):
+    line = f"[FATAL tini (7)] exec ./start.sh failed: {error}"
+    assert cause in of_output([line])[0]
+    assert of_output([line, "listening"]) is None

@@ -466,3 +466,10 @@ def test_a_release_that_cannot_repeat_is_open(init, monkeypatch):
     assert app.release
     assert "open: the release command worked once" in shown
     assert "remove `release` after the first deployment" in shown
+
+
+def test_a_program_that_cannot_start_gets_no_advice_about_variables(init, monkeypatch):
+    script(monkeypatch, replace(ENDED, exit_status=127, cause="it has Windows line ends", remedy="save it with LF"))
+    shown = init(status=Exit.PROBLEM)[1]
+    assert "  cause: it has Windows line ends\n  next:  save it with LF\n" in shown
+    assert "--config" not in shown

@@ -47,3 +47,9 @@ def test_a_service_that_cannot_repeat_is_open_and_still_runs_once(status, conver
     )
     assert ("Each deployment runs it" in str(findings.open_problems(drafts, result))) == bool(status)
     assert findings.seen(drafts, result)["fill"].status == 0
+
+
+def test_a_program_that_cannot_start_gets_its_cause(convert):
+    web = Observed(app="shop/web", state="failed", exit_status=126, cause="its mode is 644", remedy="run chmod")
+    found = findings.open_problems(convert({"services": {"web": {"image": "server"}}}), Result({"web": web}))
+    assert found == {"web": "ended with exit status 126; its mode is 644; run chmod"}
