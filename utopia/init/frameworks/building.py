@@ -27,9 +27,11 @@ def of(project: Project, dockerfile: str) -> Building:
         values.pop(name, None)
     if code.language == "Python":
         return Building(stand_ins=dict(sorted(values.items())), collects=bool(code.first(r"^[ \t]*STATIC_ROOT\b")))
+    is_new = migrations.has_prisma_8(code)
+    sign, first = ("prisma.config.*", "prisma contract emit") if is_new else ("*.prisma", "prisma generate")
     return Building(
         arguments=public_values.names(code),
         stand_ins=dict(sorted(values.items())),
-        first="prisma generate" if code.uses("prisma") and code.project.below("*.prisma", 3) else "",
+        first=first if code.uses("prisma") and code.project.below(sign, 3) else "",
         keeps_tools=bool(migrations.of_node(code)),
     )

@@ -11,7 +11,7 @@ from utopia.init.frameworks import edits, entry_point, tables
 from utopia.init.frameworks.code import Code, dependencies
 from utopia.init.frameworks.proposal import Proposal
 
-_AT_START = re.compile(r"\bmigrate\b|db upgrade|alembic\b.* upgrade|db push|migration:run")
+_AT_START = re.compile(r"\bmigrate\b|db upgrade|alembic\b.* upgrade|db (push|update)|migration:run")
 _SCRIPTS = ("migrate:deploy", "db:deploy", "migrate:prod", "db:migrate", "migrate", "migration:run", "migrate:up")
 _UNSAFE = re.compile(r"\b(dev|reset|fresh|drop|undo|rollback|down|force|seed|generate|make|create)\b|env-file|dotenv")
 _ONLY_ONCE = re.compile(
@@ -19,9 +19,12 @@ _ONLY_ONCE = re.compile(
     r"|\b(create\s+(table|type|(unique\s+)?index)|add\s+(constraint|column))\s+(?!\s|if\s+not)"
 )
 _KEEPS_TRACK = re.compile(r"(?i)\binto\s+\S{0,60}(migrat|version)|user_version")
-_OF_NODE = (  # the package with the program, a sign of its migrations, and the command
+_OF_PRISMA_7 = (  # the package with the program, a sign of its migrations, and the command
     ("prisma", "migration.sql", "prisma migrate deploy"),
     ("prisma", "schema.prisma", "prisma db push"),  # it stops before it would lose data
+)
+_OF_PRISMA_8 = (("prisma", "migrations/app/*/migration.*", "prisma db migrate"),)
+_OF_NODE = (
     ("knex", "knexfile.*", "knex migrate:latest"),
     ("sequelize-cli", "migrations/*.*js", "sequelize-cli db:migrate"),
     ("drizzle-kit", "_journal.json", "drizzle-kit migrate"),
@@ -70,8 +73,16 @@ def of_node(code: Code) -> str:
         if isinstance(text := scripts.get(name), str) and not _UNSAFE.search(text):
             return f"npm run {name}"
     own = dependencies(code.package)  # the tool of a workspace's member would not find its files from here
-    known = (command for name, sign, command in _OF_NODE if name in own and code.project.below(sign, 4))
+    tools = (*(_OF_PRISMA_8 if has_prisma_8(code) else _OF_PRISMA_7), *_OF_NODE)
+    known = (command for name, sign, command in tools if name in own and code.project.below(sign, 4))
     return next((f"npx --no -- {command}" for command in known), "")
+
+
+def has_prisma_8(code: Code) -> bool:
+    """Return whether Prisma has the commands of version 8. If package.json leaves that open, its library shows it."""
+    wanted = code.package.get(str, "devDependencies", "prisma") or code.package.get(str, "dependencies", "prisma")
+    major = search(r"^[~^=v]*([0-9]{1,4})", wanted)
+    return int(major) >= 8 if major else any(each.startswith("@prisma/orm-") for each in code.packages)
 
 
 def _with_node(code: Code, proposal: Proposal, command: str) -> None:

@@ -21,8 +21,23 @@ def add(code: Code, proposal: Proposal) -> None:
             "AUTH_SECRET" if is_new or any(each.name == "AUTH_SECRET" for each in code.reads) else "NEXTAUTH_SECRET"
         )
         if is_strict:
-            proposal.config("AUTH_TRUST_HOST", "true", "logins return to the requested host name")
+            proposal.config("AUTH_TRUST_HOST", "true", "logins accept the requested host name")
+        # Version 5 takes Next's own address, whatever the headers say: nextauthjs/next-auth#10928.
+        variables = ("AUTH_URL", "NEXTAUTH_URL") if is_new else ("NEXTAUTH_URL",)
+        _ask_for_address(code, proposal, variables, is_optional=is_strict and not is_new)
     if code.uses("better-auth"):
         proposal.secret("BETTER_AUTH_SECRET")
+        _ask_for_address(code, proposal, ("BETTER_AUTH_URL",), is_optional=bool(code.first(r"\bbaseURL\b")))
     if "next dev" in code.start:
         proposal.note("the command starts the development server; use `next build` in the image, and `next start`")
+
+
+def _ask_for_address(code: Code, proposal: Proposal, names: tuple[str, ...], *, is_optional: bool) -> None:
+    """Ask for the public address. Each environment has its own, so the file gets none."""
+    config = proposal.settings.get("config", {})
+    name = next((each for each in names if proposal.is_given(each) or each in code.image.variables), "")
+    is_local = re.search(r"//(localhost|127\.0\.0\.1)\b", {**code.image.variables, **config}.get(name, ""))
+    if is_local or not (name or is_optional):
+        first = f"remove {name} from `config`, and " if name in config else ""
+        command = f"utopia config set {name or names[0]}=https://HOST"
+        proposal.note(f"logins return to localhost; {first}run `{command}` with the host name of the route")

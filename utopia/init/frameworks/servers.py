@@ -11,11 +11,15 @@ from utopia.init.frameworks.proposal import Proposal
 from utopia.init.frameworks.result import Change
 
 _DRIVERS = {
-    "postgres": r"psycopg.*|asyncpg|pg8000|pg|pg-promise|postgres|@prisma/adapter-pg|.*/(pq|pgx|driver/postgres)",
-    "mariadb": r"mysqlclient|pymysql|aiomysql|asyncmy|mysql-connector.*|flask-mysql.*|mysql2?|mariadb|.*/mysql",
+    "postgres": r"psycopg.*|asyncpg|pg8000|pg|pg-promise|postgres"
+    r"|@prisma/(adapter-pg|orm-postgres)|.*/(pq|pgx|driver/postgres)",
+    "mariadb": r"mysqlclient|pymysql|aiomysql|asyncmy|mysql-connector.*|flask-mysql.*|mysql2?|mariadb|.*/mysql"
+    r"|@prisma/orm-(mysql|mariadb)",
     "redis": r"(aio|io|django-|flask-|channels-)?redis|a?rq|bull(mq)?|.*/(go-redis|redis|redigo)",
 }
-_ELSEWHERE = r"mongoose|mongodb|pymongo|motor|mongoengine|flask-(pymongo|mongoengine)|djongo|.*/mongo-driver"
+_ELSEWHERE = (
+    r"mongoose|mongodb|pymongo|motor|mongoengine|flask-(pymongo|mongoengine)|djongo|.*/(mongo-driver|orm-mongo)"
+)
 _SCHEMES = {"postgres": "postgres", "mysql": "mariadb", "mariadb": "mariadb", "redis": "redis", "sqlite": "sqlite"}
 _OF_SQL = r"(?:\w+_)?(?:DATABASE|DB|POSTGRES(?:QL)?|PG|MYSQL|MARIADB|SQL|SQLALCHEMY|RDS)_{0,2}(?:DEFAULT_)?"
 _URL = r"(?:\w+_)?(?:URL|URI|DSN|SOURCE|CONN(?:ECTION)?(?:_?STR(?:ING)?)?)"

@@ -404,6 +404,7 @@ Next with Auth.js 5:
   files: {package.json: '{"scripts": {"build": "next build"}, "dependencies": {"next": "16", "next-auth": "^5.0.0-beta.4"}}'}
   settings: {secrets: [AUTH_SECRET], config: {AUTH_TRUST_HOST: "true"}}
   edge: [strict_headers]
+  notes: [utopia config set AUTH_URL=https://HOST]
 the variables of a WSGI request:
   files: {app.py: "import flask\napp = flask.Flask(a)\npath = environ['PATH_INFO']"}
   settings: {}

@@ -1,6 +1,7 @@
 """What projects of each framework get, and that the printed lines leave nothing to change."""
 
 import ast
+import json
 import random
 import re
 from functools import partial
@@ -322,3 +323,48 @@ def test_the_advice_for_a_given_sqlite_url_has_the_new_one(tmp_path):
 def test_a_replaced_variable_of_the_dockerfile_is_named(value, is_named, tmp_path):
     files = {"Dockerfile": f"FROM python\nENV FLASK_DEBUG={value}\nCMD flask run", "app.py": "import flask"}
     assert ("it replaces the Dockerfile's ENV" in str(needs(tmp_path, {"files": files}).facts)) == is_named
+
+
+PRISMA_7 = {"prisma/schema.prisma": 'provider = "postgresql"', "prisma/migrations/1/migration.sql": ""}
+PRISMA_8 = {"src/prisma/contract.prisma": "", "migrations/app/1_start/migration.ts": ""}
+
+
+@pytest.mark.parametrize(
+    ("version", "library", "files", "build", "release", "engine"),
+    [
+        ("^6.2.0", "client", PRISMA_7, "generate", "migrate deploy", "postgres"),
+        ("7", "client", PRISMA_7 | PRISMA_8, "generate", "migrate deploy", "postgres"),
+        ("catalog:", "client", PRISMA_7, "generate", "migrate deploy", "postgres"),
+        ("^8.0.1", "orm-postgres", PRISMA_8, "contract emit", "db migrate", "postgres"),
+        ("8.0.0-rc.6", "orm-postgres", PRISMA_7 | PRISMA_8, "contract emit", "db migrate", "postgres"),
+        ("latest", "orm-postgres", PRISMA_8, "contract emit", "db migrate", "postgres"),
+        ("~10.1", "orm-mysql", PRISMA_8, "contract emit", "db migrate", "mariadb"),
+        ("8", "orm-postgres", PRISMA_7, "contract emit", None, "postgres"),
+    ],
+)
+def test_prisma_gets_the_commands_of_its_version(version, library, files, build, release, engine, tmp_path):  # noqa: PLR0917
+    package = {"dependencies": {f"@prisma/{library}": "*"}, "devDependencies": {"prisma": version}}
+    more = {"package.json": json.dumps(package), "server.js": "", "prisma.config.ts": "process.env['DATABASE_URL']"}
+    found = needs(tmp_path, {"files": files | more})
+    assert f" prisma {build}\n" in (tmp_path / "Dockerfile").read_text()
+    assert found.engines == {"DATABASE_URL": engine}
+    assert found.settings.get("release") == (release and f"npx --no -- prisma {release}")
+    assert ("nothing was found that creates the tables" in str(found.notes)) == (not release)
+
+
+@pytest.mark.parametrize(
+    ("library", "config", "variable"),
+    [
+        ({"next-auth": "beta"}, {}, "AUTH_URL"),
+        ({"next-auth": "5.0.0"}, {"AUTH_URL": "https://shop.example.com"}, None),
+        ({"next-auth": "5.0.0"}, {"NEXTAUTH_URL": "https://shop.example.com"}, None),
+        ({"next-auth": "5.0.0"}, {"NEXTAUTH_URL": "http://localhost:3000"}, "NEXTAUTH_URL"),
+        ({"next-auth": "4"}, {}, None),
+        ({"next-auth": "4"}, {"NEXTAUTH_URL": "http://127.0.0.1:3000"}, "NEXTAUTH_URL"),
+        ({"better-auth": "1"}, {}, "BETTER_AUTH_URL"),
+    ],
+)
+def test_logins_that_would_return_to_localhost_are_named(library, config, variable, tmp_path):
+    package = {"scripts": {"build": "next build"}, "dependencies": {"next": "16", **library}}
+    found = needs(tmp_path, {"files": {"package.json": json.dumps(package)}, "given": {"config": config}})
+    assert re.findall(r"config set (\w+)=", str(found.notes)) == [variable] * bool(variable)
