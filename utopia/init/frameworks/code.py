@@ -55,6 +55,7 @@ class Code:
     def __init__(self, project: Project, language: str, dockerfile: str) -> None:
         self.project, self.language, self.dockerfile = project, language, dockerfile
         self.image = image.of(dockerfile)
+        self.last_stage = re.split(r"(?im)^FROM ", dockerfile)[-1]
         self._first: dict[tuple[str, str], Line | None] = {}
         self._values: dict[str, dict[str, list[str]]] = {}
 
@@ -125,6 +126,12 @@ class Code:
         return None
 
     @cached_property
+    def listed(self) -> str:
+        """Return the text that names Python's packages with their versions."""
+        lists = self.project.text(*self.project.below("requirements*.txt", 2))
+        return f"{lists}\n{self.manager.listed}" if self.manager else lists
+
+    @cached_property
     def packages(self) -> frozenset[str]:
         """Return the names of the dependencies."""
         if self.language == "Node":
@@ -171,12 +178,17 @@ class Code:
     @property
     def is_site(self) -> bool:
         """Return whether Node only builds files, which a web server then serves."""
-        last_stage = re.split(r"(?im)^FROM ", self.dockerfile)[-1]
-        return self.language == "Node" and bool(re.search("nginx|caddy|httpd", last_stage)) and "node" not in self.start
+        has_server = bool(re.search("nginx|caddy|httpd", self.last_stage))
+        return self.language == "Node" and has_server and "node" not in self.start
 
     def uses(self, *names: str) -> bool:
         """Return whether one of these is a dependency."""
         return not self.packages.isdisjoint(names)
+
+    def is_pinned(self, name: str) -> bool:
+        """Return whether a package of Python has an upper limit."""
+        limit = r'(\[[\w,]*\])?("\nversion| *(==|~=|[<>=0-9., ]*<))'
+        return bool(re.search(rf'(?im)(^[ \t"]*|name = "){name}{limit}', self.listed))
 
     def lines(self, pattern: str, file: str = "", *, signs: tuple[str, ...] = ()) -> Iterator[Line]:
         """Yield the lines that match, of one file or of all. `signs`: each match has one of them, which saves time."""

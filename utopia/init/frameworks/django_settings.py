@@ -22,7 +22,6 @@ _DEEPEST = 8  # of names that refer to others
 class _Assignment(NamedTuple):
     """`is_whole`: it replaces the value. `conditions`: the tests of the `if` statements around it."""
 
-    name: str
     file: str
     value: ast.expr
     is_whole: bool
@@ -161,4 +160,4 @@ class Settings:
                     is_all = ast.unparse(target) in (name, "DATABASES['default']")
                     is_new = not re.search(rf"\b{name}\b(?!['\"])", ast.unparse(value))
                     is_whole = is_all and is_new and isinstance(node, ast.Assign | ast.AnnAssign)
-                    self._assignments.setdefault(name, []).append(_Assignment(name, file, value, is_whole, conditions))
+                    self._assignments.setdefault(name, []).append(_Assignment(file, value, is_whole, conditions))

@@ -6,7 +6,7 @@ import re
 import shlex
 
 from utopia.init.dockerfiles.project import search
-from utopia.init.frameworks import edits, migrations, python_servers
+from utopia.init.frameworks import edits, migrations, python_servers, tables
 from utopia.init.frameworks.code import Code, Line
 from utopia.init.frameworks.proposal import Proposal
 
@@ -28,7 +28,7 @@ def add(code: Code, proposal: Proposal) -> None:
     if code.first(r"\.from_prefixed_env\(\)"):
         proposal.secret("FLASK_SECRET_KEY")
     if code.uses("flask-migrate") and code.project.below("versions/*.py", 3):
-        target = _target(code, created)
+        target = tables.flask_app(code) or (code.image.relative(created.file) if created else "")
         is_known = not target or "FLASK_APP" in code.image.variables or "FLASK_APP" in code.project.text(".flaskenv")
         if not is_known:
             proposal.config("FLASK_APP", target, "for the command `flask`")
@@ -44,18 +44,6 @@ def _without_debugger(code: Code, proposal: Proposal) -> None:
         proposal.note("the command has --debug, which shows visitors Flask's debugger; remove it")
     for line in code.lines(r"\.run\(.*\bdebug *= *(True)") if "flask run" not in code.start else ():
         edits.replace(proposal, line, line.match.span(1), "False", "or visitors get Flask's debugger")
-
-
-def _target(code: Code, created: Line | None) -> str:
-    """Return the application as the command `flask` finds it."""
-    if served := search(r"""corn\b.*[\s'"]([A-Za-z_][\w.]*:[A-Za-z_]\w*(?:\(\))?)(?=[\s'"]|$)""", code.start):
-        folder = search(r"--chdir[ =](\S+)", code.start)
-        return f"{folder}/{served}" if folder else served
-    return (
-        search(r"--app[ =](\S+)", code.start)
-        or search(r"python3? (\S+\.py)", code.start)
-        or (code.image.relative(created.file) if created else "")
-    )
 
 
 def _create_tables(code: Code, proposal: Proposal, created: Line) -> None:

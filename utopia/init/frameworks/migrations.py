@@ -54,13 +54,9 @@ def _migrates_itself(code: Code) -> bool:
 
 def add(code: Code, proposal: Proposal) -> None:
     """Ask for the migrations of Alembic or of a tool of Node. Name others."""
-    if (
-        code.language == "Python"
-        and (settings := code.project.below("alembic.ini", 2))
-        and not code.uses("flask-migrate")
-    ):
-        _alembic(code, proposal, settings[0])
-    elif code.language == "Node" and (command := of_node(code)):
+    if code.language == "Python" and alembic(code, proposal):
+        return
+    if code.language == "Node" and (command := of_node(code)):
         _with_node(code, proposal, command)
     elif not (proposal.settings.get("release") or _AT_START.search(code.start) or _migrates_itself(code)):
         release(code, proposal, tables.add(code, proposal))
@@ -92,11 +88,10 @@ def _with_node(code: Code, proposal: Proposal, command: str) -> None:
         for name in code.package.get(dict, "devDependencies")
         if name.removesuffix("-cli") in re.split(r"[ :]|-cli", script)
     ]
-    last_stage = re.split(r"(?im)^FROM ", code.dockerfile)[-1]
     is_pruned = re.search(
-        r"--omit[= ]dev|--prod|--only[= ]prod|standalone|NODE_ENV[= ]production[\s\S]*npm (ci|i)", last_stage
+        r"--omit[= ]dev|--prod|--only[= ]prod|standalone|NODE_ENV[= ]production[\s\S]*npm (ci|i)", code.last_stage
     )
-    if "standalone" in last_stage or (tools and is_pruned):
+    if "standalone" in code.last_stage or (tools and is_pruned):
         proposal.note(f"the image may lack the tools for `{command}`; install them there, and add that as `release`")
     elif _is_repeatable(code, script):
         release(code, proposal, command)
@@ -113,8 +108,11 @@ def _is_repeatable(code: Code, script: str) -> bool:
     return bool(_KEEPS_TRACK.search(text)) or not _ONLY_ONCE.search(text)
 
 
-def _alembic(code: Code, proposal: Proposal, settings: str) -> None:
-    folder = code.image.relative(posixpath.dirname(settings) or ".")
+def alembic(code: Code, proposal: Proposal) -> bool:
+    """Ask for Alembic's migrations. Return whether the project calls it without Flask-Migrate."""
+    if code.uses("flask-migrate") or not (settings := code.project.below("alembic.ini", 2)):
+        return False
+    folder = code.image.relative(posixpath.dirname(settings[0]) or ".")
     release(code, proposal, f"{'' if folder == '.' else f'cd {shlex.quote(folder)} && '}alembic upgrade head")
     line = next((each for each in code.lines(r"^config = context\.config\s*$") if each.file.endswith("env.py")), None)
     urls = [*proposal.settings.get("databases", ())]
@@ -130,3 +128,4 @@ def _alembic(code: Code, proposal: Proposal, settings: str) -> None:
         value = edits.lookup(code, proposal, line.file, urls[0])
         lines = (f'if "{urls[0]}" in os.environ:', f'    config.set_main_option("sqlalchemy.url", {value})')
         edits.after(proposal, line, "so that Alembic migrates the platform's database", *lines)
+    return True

@@ -27,7 +27,6 @@ def add(code: Code, proposal: Proposal) -> None:
         _ask_for_address(code, proposal, variables, is_optional=is_strict and not is_new)
     if code.uses("better-auth"):
         proposal.secret("BETTER_AUTH_SECRET")
-        _ask_for_address(code, proposal, ("BETTER_AUTH_URL",), is_optional=bool(code.first(r"\bbaseURL\b")))
     if "next dev" in code.start:
         proposal.note("the command starts the development server; use `next build` in the image, and `next start`")
 

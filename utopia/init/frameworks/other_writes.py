@@ -15,13 +15,13 @@ from utopia.model import names
 _ARGUMENT = r"(?:[^,()]|\((?:[^()]|\([^()]*\))*\))*"
 _MODE = r"""(?:mode *= *)?["'](?:[wax][bt]?\+?|rb?\+)b?["']"""
 _WRITES = (  # one group has the path
-    rf"\b(?:(?:write|append)File(?:Sync)?|createWriteStream|\w+\.WriteFile|os\.Create|shelve\.open)"
+    rf"\b(?:(?:write|append)File(?:Sync)?|createWriteStream|\w+\.WriteFile|os\.Create|shelve\.open|to_csv(?=\([^)]))"
     rf"\(({_ARGUMENT})"
     rf"|\b(?:open|OpenFile)\(({_ARGUMENT}), *(?:{_MODE}|.*O_(?:CREATE|WRONLY|RDWR))"
     rf"|\b(?:os\.(?:[rR]ename|replace)|fs\.(?:rename|renameSync))\({_ARGUMENT},({_ARGUMENT})"
     rf"|^(.*)\.(?:write_(?:text|bytes)\(|open\({_MODE})"
 )
-_SIGNS = ("File", "rite", "os.Create", "open(", "ename", "os.replace")
+_SIGNS = ("File", "rite", "os.Create", "open(", "ename", "os.replace", "to_csv")
 _PASSING = re.compile(r"(?i)(?<![a-z])(logs?|te?mp(file|dir)?|cache|pid|swagger|openapi|devnull)(?![a-z])|/dev/")
 _STEPS, _MOST_LINES, _MOST_VALUES = 3, 200, 5
 _Assigned = dict[tuple[str, str], list[Line]]  # by file and name; the file "" stands for all

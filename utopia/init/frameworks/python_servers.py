@@ -30,7 +30,6 @@ def check(code: Code, proposal: Proposal) -> None:
         return
     if re.search(r"\bwsgi\b", code.start) and not proposal.only_web:  # there, another service may have them
         proposal.note(f"the WebSockets of {line} cannot connect, because the command starts WSGI; start asgi.py")
-    listed = f"{code.manager.listed if code.manager else ''}\n{code.dockerfile}"
-    has_library = code.uses("websockets", "wsproto") or re.search(r"websockets|wsproto|\b(standard|all)\b", listed)
+    has_library = re.search(r"websockets|wsproto|\b(standard|all)\b", f"{code.listed}\n{code.dockerfile}")
     if "uvicorn" in code.start and not has_library:
         edits.install(code, proposal, "websockets", f"or Uvicorn refuses the WebSockets of {line}")

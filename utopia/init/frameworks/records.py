@@ -32,20 +32,14 @@ _KEPT = "lasting"  # the name of a new folder beside such a file
 
 
 def add(code: Code, proposal: Proposal) -> None:
-    """Keep their folder, or single files through links. Name the others."""
+    """Keep their folder, or single files through links. `other_writes` names the rest."""
     writers = [line for line in code.lines(_WRITES) if not tables.is_script(code, line.file)]
     lines = (line for file in dict.fromkeys(each.file for each in writers) for line in code.lines(_OF_RECORDS, file))
     named = (line for line in lines if not re.search(f"(?i){folders._IS_ROUTE}", line.text))
     places = {_folder(code, proposal, line) for line in named}
-    paths = {line: _path(code, line) for line in writers}
-    for path in dict.fromkeys(filter(None, paths.values())):
+    for path in dict.fromkeys(filter(None, (_path(code, line) for line in writers))):
         if not (_PASSING.search(path) or any(hidden.is_inside(path, each) for each in places)):
             _link(code, proposal, path)
-    known = {line.file for line, path in paths.items() if path}
-    unknown = (each for each in writers if each.file not in known)
-    first = next((each for each in unknown if re.search(r"(?i)json|csv|\.txt", each.text)), None)
-    if first and not places:
-        proposal.note(f"{first} writes a file; each restart DELETES it, unless it is in a folder that `data` names")
 
 
 def _folder(code: Code, proposal: Proposal, line: Line) -> str:
@@ -84,9 +78,8 @@ def _link(code: Code, proposal: Proposal, path: str) -> None:
     if proposal.keeps(path):
         return
     folder = posixpath.join(posixpath.dirname(path), _KEPT)
-    last_stage = re.split(r"(?im)^FROM ", code.dockerfile)[-1]
     is_clear = not code.project.having("Dockerfile?*", "*?.Dockerfile")  # which of them gets the line
-    has_shell = not re.match(r"scratch\b|\S*distroless", last_stage)
+    has_shell = not re.match(r"scratch\b|\S*distroless", code.last_stage)
     if not (is_clear and has_shell and hidden.is_inside(path, code.image.workdir)):
         proposal.loss(f"{path}; let the code write it to a folder that `data` names")
     elif proposal.data(folder, _WHAT):

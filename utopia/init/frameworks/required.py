@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from utopia.init.frameworks import secret_keys, servers
+from utopia.init.frameworks import public_values, secret_keys, servers
 from utopia.init.frameworks.code import Code
 from utopia.init.frameworks.proposal import Proposal
 from utopia.model.rules.of_safety import looks_secret
@@ -16,7 +16,6 @@ _FOR_LAPTOP = re.compile(
     r"(?i)^(true|false|yes|no|on|off|0|1|dev\w*|local)$|localhost|127\.0\.0\.1|your|example|change|xxx|[<>${}]|\.\.\."
 )
 _TUNES = re.compile(r"[0-9]{1,12} ?(ms|[smhdwy]|days?|hours?|minutes?)?|HS(256|384|512)|/[\w/-]*")
-_OF_PAGES = re.compile(r"(VITE|NEXT_PUBLIC|REACT_APP|VUE_APP|GATSBY|NUXT_PUBLIC)_\w+")
 
 
 def add(code: Code, proposal: Proposal) -> None:
@@ -25,7 +24,7 @@ def add(code: Code, proposal: Proposal) -> None:
     for name in examples:
         if secret_keys.is_own(code, name) and code.first(rf"""[."']{name}\b"""):
             proposal.secret(name)
-    bare = [each for each in code.reads if not each.has_fallback and not _OF_PAGES.fullmatch(each.name)]
+    bare = [each for each in code.reads if not each.has_fallback and not public_values.is_public(each.name)]
     optional = {each.name for each in code.reads if each.has_fallback}
     required = [each.name for each in bare if each.is_required]
     listed = servers.in_production(each.name for each in bare if each.name in examples and each.name not in optional)

@@ -38,9 +38,8 @@ def add(code: Code, proposal: Proposal) -> None:
 
 def keep_hashes(code: Code, proposal: Proposal) -> None:
     """Ask for a bcrypt that passlib can use. The server starts without it, but each login fails."""
-    listed = code.manager.listed if code.manager else ""
-    is_pinned = re.search(r'(?im)(^[ \t"]*|name = ")bcrypt("\nversion| *(==|~=|[<>=0-9., ]*<))', listed)
-    if code.uses("passlib") and not is_pinned and code.first(r"""["']bcrypt["']|passlib\.hash import.*bcrypt"""):
+    may_fail = code.uses("passlib") and not code.is_pinned("bcrypt")
+    if may_fail and code.first(r"""["']bcrypt["']|passlib\.hash import.*bcrypt"""):
         edits.install(code, proposal, "bcrypt<5", "because passlib needs it, and fails with later versions")
 
 

@@ -179,15 +179,9 @@ def keep_driver(code: Code, proposal: Proposal) -> None:
     """Ask for an SQLAlchemy that takes psycopg2 for postgresql://, unless the URL names that driver."""
     if not (code.uses("psycopg2", "psycopg2-binary") and code.uses("sqlalchemy", "flask-sqlalchemy")):
         return
-    listed = code.project.text(*code.project.below("requirements*.txt", 2)) + (
-        code.manager.listed if code.manager else ""
-    )
-    is_pinned = re.search(
-        r'(?im)(^[ \t"]*|name = ")sqlalchemy(\[[\w,]*\])?("\nversion| *(==|~=|[<>=0-9., ]*<))', listed
-    )
     is_named = "+psycopg2" in str(proposal.settings) or code.first(r"\+(psycopg|asyncpg)")
     is_used = proposal.only_web or "postgres" in proposal.engines.values()
-    if is_used and not (is_pinned or is_named or code.uses("psycopg", "sqlmodel")):
+    if is_used and not (code.is_pinned("sqlalchemy") or is_named or code.uses("psycopg", "sqlmodel")):
         edits.install(code, proposal, "SQLAlchemy<2.1", "because later versions do not choose psycopg2")
 
 

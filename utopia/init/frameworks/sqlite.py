@@ -140,8 +140,7 @@ def _by_literal(code: Code, proposal: Proposal, line: Line, span: tuple[int, int
 
 def _has_instance_folder(code: Code, url: str) -> bool:
     """Flask-SQLAlchemy puts a relative path into the instance folder from version 3 on."""
-    listed = code.manager.listed if code.manager else ""
-    is_old = re.search(r"""(?i)flask.sqlalchemy(==|~=|"\nversion = ")[012]\.""", listed)
+    is_old = re.search(r"""(?i)flask.sqlalchemy(==|~=|"\nversion = ")[012]\.""", code.listed)
     is_relative = re.fullmatch(r"sqlite:///(\./)?[\w.-]+", url)
     return code.uses("flask-sqlalchemy") and bool(is_relative) and not is_old
 

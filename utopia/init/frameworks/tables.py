@@ -38,8 +38,8 @@ def add(code: Code, proposal: Proposal) -> str:
     command = _of_flask(code, proposal) if creators else ""
     if not command and (creators != scripts or (files and _is_loaded(code, files[0]))):
         return ""
-    command = command or (_started(code, proposal, scripts[0]) if scripts else "")
     server = next((name for name, engine in proposal.engines.items() if engine != "redis"), "")
+    command = command or (_started(code, scripts[0], server) if scripts else "")
     if files and server:  # this needs no running application
         proposal.afterwards(_loading(code, files, server), _WHY)
     elif command := command or (_into_sqlite(code, proposal, files) if files else ""):
@@ -84,9 +84,16 @@ def _below_main(code: Code) -> str:
 
 def _served(code: Code) -> tuple[str, str]:
     """Return the module that Gunicorn or Uvicorn loads, and its application or the call that creates it."""
-    target = search(r"""corn\b.*[\s'"]([A-Za-z_][\w.]*:[A-Za-z_]\w*(?:\(\))?)""", code.start)
+    target = search(r"""corn\b.*[\s'"]([A-Za-z_][\w.]*:[A-Za-z_]\w*(?:\(\))?)(?![^\s'";])""", code.start)
     module, _, app = target.partition(":")
     return module, app
+
+
+def flask_app(code: Code) -> str:
+    """Return the application that the container starts, as the command `flask` finds it."""
+    if served := ":".join(filter(None, _served(code))):
+        return posixpath.join(search(r"--chdir[ =](\S+)", code.start), served)
+    return search(r"--app[ =](\S+)", code.start) or search(r"python3? (\S+\.py)", code.start)
 
 
 def _from_committed(code: Code, proposal: Proposal) -> str:
@@ -153,10 +160,9 @@ def is_script(code: Code, file: str) -> bool:
     return not code.is_imported(file)
 
 
-def _started(code: Code, proposal: Proposal, file: str) -> str:
+def _started(code: Code, file: str, server: str) -> str:
     """Return the command of a script. Only the container's shell sees a URL, and npm must not echo it."""
     command = _runner(code, file)
-    server = next((name for name, engine in proposal.engines.items() if engine != "redis"), "")
     if not (server and _takes_url(code, file)):
         return command
     if command.startswith("npm run "):
@@ -192,8 +198,7 @@ def _of_flask(code: Code, proposal: Proposal) -> str:
         for name, function in re.findall(_COMMAND, text, re.MULTILINE):
             word = name or function.removesuffix("_command").replace("_", "-")
             if re.fullmatch(_SETS_UP, word):
-                served = ":".join(filter(None, _served(code)))
-                target = served or search(r"--app[ =](\S+)", code.start) or search(r"python3? (\S+\.py)", code.start)
+                target = flask_app(code)
                 return f"{f'env FLASK_APP={shlex.quote(target)} ' if target else ''}flask {word}"
     return ""
 

@@ -53,8 +53,7 @@ def _of_sqlalchemy(code: Code, proposal: Proposal, name: str) -> bool:
     if not code.uses(driver, package):
         edits.install(code, proposal, package, "for the database")
     proposal.database(urls[0], "postgres", _FACT, name=name, scheme=f"postgresql+{driver}")
-    if not code.uses("flask-migrate") and (found := code.project.below("alembic.ini", 2)):
-        migrations._alembic(code, proposal, found[0])
+    migrations.alembic(code, proposal)
     return True
 
 

@@ -487,7 +487,7 @@ records beside code, in several lines:
 records in a file beside the code:
   files: {package.json: *plain, src/app.js: "fs.writeFileSync(FILE, JSON.stringify(notes))"}
   settings: {}
-  notes: [src/app.js:1 writes a file]
+  notes: [writes files at src/app.js:1]
 a module of Go whose name has the word upload:
   files:
     go.mod: module example.com/a/upload-server

@@ -342,7 +342,7 @@ PRISMA_8 = {"src/prisma/contract.prisma": "", "migrations/app/1_start/migration.
         ("8", "orm-postgres", PRISMA_7, "contract emit", None, "postgres"),
     ],
 )
-def test_prisma_gets_the_commands_of_its_version(version, library, files, build, release, engine, tmp_path):  # noqa: PLR0917
+def test_prisma_gets_the_commands_of_its_version(version, library, files, build, release, engine, tmp_path):
     package = {"dependencies": {f"@prisma/{library}": "*"}, "devDependencies": {"prisma": version}}
     more = {"package.json": json.dumps(package), "server.js": "", "prisma.config.ts": "process.env['DATABASE_URL']"}
     found = needs(tmp_path, {"files": files | more})
@@ -361,7 +361,6 @@ def test_prisma_gets_the_commands_of_its_version(version, library, files, build,
         ({"next-auth": "5.0.0"}, {"NEXTAUTH_URL": "http://localhost:3000"}, "NEXTAUTH_URL"),
         ({"next-auth": "4"}, {}, None),
         ({"next-auth": "4"}, {"NEXTAUTH_URL": "http://127.0.0.1:3000"}, "NEXTAUTH_URL"),
-        ({"better-auth": "1"}, {}, "BETTER_AUTH_URL"),
     ],
 )
 def test_logins_that_would_return_to_localhost_are_named(library, config, variable, tmp_path):

@@ -27,6 +27,8 @@ def found(tmp_path):
         ("py", "with path.open('a') as file: pass"),
         ("py", "import django\nopen(name, 'w')"),
         ("py", "shelve.open('votes')"),
+        ("py", "votes.to_csv(target)"),
+        ("py", "json.dump(votes, open(target, 'w'))"),
         ("js", "await fs.writeFile(this.file, text)"),
         ("js", "request.pipe(fs.createWriteStream(target))"),
         ("go", "file, err := os.Create(name)"),
