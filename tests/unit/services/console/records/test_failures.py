@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from services.console.platform.marathon import Failure
-from services.console.records.failures import explain
+from services.console.records.failures import explain, of_output
 from services.console.releases import ends
 
 COMMAND = "docker -H unix:///var/run/docker.sock pull r.example.com/shop/cart:2"
