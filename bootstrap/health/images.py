@@ -14,6 +14,7 @@ from bootstrap.state.secrets import Secrets
 from bootstrap.topology import backup, registry
 from bootstrap.topology.model import Cluster
 from bootstrap.topology.registry import PULL, ROLE
+from utopia.model.definition import trees
 from utopia.model.image_name import ImageName
 from utopia.model.names import some
 
@@ -59,6 +60,8 @@ def live(apps: Iterable[Mapping[str, Any]], own: str) -> dict[str, str]:
         has_existed = app.get("tasksRunning") or _RELEASE in (app.get("labels") or {})
         if has_existed and ImageName.of(image).may_be_in(own):
             found[app["id"][1:]] = image
+        for number, tree in enumerate(trees.of_definition(app) if has_existed else (), 1):
+            found[f"{app['id'][1:]} (folder {number} of `files`)"] = tree
     return found
 
 

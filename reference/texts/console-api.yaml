@@ -121,6 +121,7 @@ body previews.seconds: From now until the platform deletes the preview; at most 
 body deployments.left: "For plans in a row: `capacity.left` of the plan before, or `{}` for the first one. It has the
   free resources of hosts, and the quota that each TEAM/NAME takes."
 body deployments.expected_secrets: "For the plan of `deploy`: secrets that you will set before the start."
+body deployments.folders: "For `deploy`: the digest of each folder in `files`, by its path in the container. Its image is in `TEAM/NAME/utopia-files`."
 body deployments.files: "For `deploy`: the content of each source in `files` of utopia.yaml, in base64."
 body runs.entrypoint: "The words before `command`, instead of the image's `ENTRYPOINT`. Default: `entrypoint` of utopia.yaml"
 body runs.memory: "MiB for `command`. Default: the application's"

@@ -20,7 +20,7 @@ from services.scheduler.definitions import stored
 from services.scheduler.definitions.command import RELEASE_LABEL
 from services.scheduler.secrets import keys, revisions
 from services.scheduler.secrets.store import Entry
-from utopia.model.definition import labels
+from utopia.model.definition import labels, trees
 from utopia.model.image_name import ImageName
 from utopia.model.names import data_folder
 
@@ -63,7 +63,8 @@ def elsewhere(saved: Contents, registry: str) -> tuple[str, ...]:
 
 def _images(saved: Contents, registry: str) -> Iterator[Missing]:
     former = {*saved.registries, *needed.registries(saved.nodes)} - {registry}
-    for app, image in live.images(saved.nodes).items():
+    of_trees = ((app, image) for app, each in live.definitions(saved.nodes) for image in trees.of_definition(each))
+    for app, image in (*live.images(saved.nodes).items(), *of_trees):
         name = ImageName.of(image)
         key = str(needed.in_registry(name))
         if name.registry in former:

@@ -18,7 +18,7 @@ from pathlib import Path
 import aiohttp
 import orjson
 
-from services.common import logins
+from services.common import logins, release_images
 from services.common.accounts import accounts, robots
 from services.common.manifests import ACCEPTED
 from services.common.zookeeper import restore_mark
@@ -91,7 +91,7 @@ async def _deployed(settings: Settings) -> list[str]:
         for app in await documents.names("apps"):
             for release in await documents.names(f"apps/{app}/releases"):
                 if found := await documents.get(f"apps/{app}/releases/{release}"):
-                    images.append(str(found.document["image"]))
+                    images += [str(found.document["image"]), *release_images.of_trees(found.document)]
         return images
 
 

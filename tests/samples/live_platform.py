@@ -15,9 +15,12 @@ from services.scheduler.definitions.reading import Policy
 from services.scheduler.secrets.change import Change
 from services.scheduler.secrets.vault import Vault
 from utopia.model import definition
+from utopia.model.definition import files
+from utopia.model.definition.settings.container import Tree
 
 REGISTRY = "registry.old.example:5000"
 IMAGE = f"shop/db@sha256:{'a' * 64}"
+FOLDER = f"shop/db/utopia-files@sha256:{'b' * 64}"
 KEY = b"ab" * 32
 FILES = {"ca/ca.crt": b"certificate", "ca/ca.key": b"key", "secrets/secrets-key": KEY}
 VERSION = "2026-01-01T00:00:00.000Z"
@@ -35,6 +38,7 @@ def state(**changed):
 def whole(folder, settings="data: [/data, /more]\nsecrets: [PASSWORD]", registry=REGISTRY):
     """Return all that shop/db needs. It runs with the first of two values of its secret."""
     read = definition.read(f"name: db\nteam: shop\nimage: {registry}/{IMAGE}\n{settings}", "utopia.yaml", "")
+    read = files.attached(read, "utopia.yaml", bytes, lambda *_: Tree(f"{registry}/{FOLDER}"))
     spec = Spec(application=read, host="agent-1", domains=("old.example",), secret_revisions={"PASSWORD": 1})
     sent = spec.definition()
     sent["labels"]["UTOPIA_RELEASE"] = "1"

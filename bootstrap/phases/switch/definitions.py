@@ -43,7 +43,7 @@ def _needs_ours(app: Json) -> str:
     if app.get("secrets"):
         return "secrets"
     setup = json.loads(app.get("env", {}).get(labels.SETUP, "{}"))
-    return "`files`, nor several folders in `data`" if {"files", "folders"} & set(setup) else ""
+    return "`files`, nor several folders in `data`" if {"files", "trees", "folders"} & set(setup) else ""
 
 
 def to_ours(apps: Sequence[Json]) -> list[str]:

@@ -16,6 +16,7 @@ from services.agent.values import Json
 KEY_FILE = Path("/etc/mesos/secrets-key")  # hexadecimal keys, one on each line
 MARK = "UTOPIA_SEALED_NEEDS_AGENT_0_3"  # a secret by reference, which makes older executors refuse the task
 SETUP_MARK = "UTOPIA_SETUP_NEEDS_AGENT_0_4"  # the same for `setup`
+TREES_MARK = "UTOPIA_FOLDERS_NEED_AGENT_0_6"  # and for its `trees`
 _NONCE = 12  # bytes
 _REPAIR = "an operator must run `bootstrap cluster`"
 

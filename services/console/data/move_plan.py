@@ -65,7 +65,7 @@ async def make(console: Console, app: str, request: Request) -> Plan:
     size, offers, images = await asyncio.gather(
         _size(console, app, source, is_database=bool(server.of(before.application))),
         move_target.offers(console, before, source, request.to),
-        registries.look_up(console.settings, {before.application.image}),
+        registries.look_up(console.settings, before.images),
     )
     target = move_target.choose(app, offers, size or 0, request.to)
     spec = replace(before, host=target)

@@ -76,7 +76,7 @@ async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Ori
     origin, offers, images = await asyncio.gather(
         saved_states.chosen(console, app, before.application, request),
         _offers(console, facts, before, request),
-        registries.look_up(console.settings, {before.application.image}),
+        registries.look_up(console.settings, before.images),
     )
     target = _target(facts, offers, origin.bytes or 0, request.to)
     spec = data_paths.restored(switches.restored(replace(before, host=target), facts), origin.paths)

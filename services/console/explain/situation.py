@@ -109,7 +109,7 @@ async def gather(console: Console, name: str) -> Situation:
         lost_data_on=lost_data_on,
         lost_host=lost_host,
         last_output=last_output,
-        lost_image=live is not None and await evidence.lost_image(console, spec.application.image),
+        lost_image=live is not None and any([await evidence.lost_image(console, each) for each in sorted(spec.images)]),
     )
 
 

@@ -191,6 +191,8 @@ def _settings(spec: Spec) -> Flat:
     for path, file in app.files.items():
         content = base64.b64decode(file.content or "")
         found["files", path] = f"{len(content)} bytes ({hashlib.sha256(content).hexdigest()[:12]})"
+        if file.tree:
+            found["files", path] = f"{'writable ' * file.writable}folder ({file.tree.image[-64:][:12]})"
         found.update(_walk(("files", path), file.access) if file.access != Access() else ())
     found |= {(*key.split(".")[:-1], "entrypoint"): () for key, part in app.parts.items() if part.entrypoint == ()}
     del found[INSTANCES]

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from services.common import secret_revisions
 from services.console.platform.image_name import ImageName
 from services.console.records.documents import Json
-from utopia.model.definition import Application, marathon, processes, storing
+from utopia.model.definition import Application, marathon, processes, storing, trees
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -38,6 +38,11 @@ class Spec:
     def uses(self) -> list[str]:
         """Return TEAM/NAME of each application that this one uses."""
         return [name if "/" in name else f"{self.application.team}/{name}" for name in self.application.uses]
+
+    @property
+    def images(self) -> set[str]:
+        """Return what a host pulls for it: its image, and those of the folders in `files`."""
+        return {self.application.image, *trees.images(self.application).values()}
 
     @property
     def stored_config(self) -> dict[str, str]:

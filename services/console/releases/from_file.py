@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import re
 from dataclasses import replace
 from functools import partial
 
@@ -20,8 +21,9 @@ from services.console.releases.draft import Draft, counted, day, existing, of_re
 from services.console.releases.request import Request
 from services.console.settings import Settings
 from utopia.model import definition as utopia
-from utopia.model.definition import Application, DefinitionError, files, labels, previews, references
+from utopia.model.definition import Application, DefinitionError, files, labels, previews, references, trees
 from utopia.model.definition.processes import MAIN
+from utopia.model.definition.settings.container import Tree
 
 _COMMAND = {("cmd",), ("args",)}  # Marathon accepts only one of them
 _ENTRYPOINT = "if the image has an ENTRYPOINT, it gets the new command as arguments; the old command replaced it"
@@ -109,7 +111,8 @@ def _application(request: Request, facts: Facts, settings: Settings) -> Applicat
     environment = previews.ENVIRONMENT if request.preview else settings.environment
     try:
         application = utopia.read(request.file, request.path, environment)
-        application = files.attached(application, request.path, partial(_content, request))
+        tree_of = partial(_tree, request, settings, trees.repository(application, is_preview=bool(request.preview)))
+        application = files.attached(application, request.path, partial(_content, request), tree_of)
     except DefinitionError as error:
         findings = [finding.document() for finding in error.findings]
         raise unchanged(str(error), 422, findings=findings) from error
@@ -125,6 +128,17 @@ def _content(request: Request, source: str) -> bytes:
     if source not in request.files:
         raise ValueError("`files` of the request lacks its content")
     return base64.b64decode(request.files[source], validate=True)
+
+
+def _tree(request: Request, settings: Settings, repository: str, target: str, _source: str) -> Tree | None:
+    """Raise ValueError."""
+    if target not in request.folders:
+        return None
+    if not settings.registry:
+        raise ValueError("a folder needs the platform's registry, and this environment has none")
+    if not re.fullmatch("sha256:[0-9a-f]{64}", request.folders[target]):
+        raise ValueError("`folders` of the request lacks its digest")
+    return Tree(f"{settings.registry.pull}/{repository}@{request.folders[target]}")
 
 
 def _image(request: Request, application: Application, facts: Facts, settings: Settings) -> ImageName:

@@ -12,7 +12,7 @@ from services.console.config import state as config_state
 from services.console.config.revisions import Revision
 from services.console.errors import ConsoleError, Exit
 from services.console.explain.capacity import Left, capacity
-from services.console.platform import drains, image_programs, recovery, secrets
+from services.console.platform import drains, image_programs, recovery, registries, secrets
 from services.console.platform.context import Console
 from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
@@ -41,6 +41,7 @@ from services.console.releases import (
     release_command,
     switches,
     testers,
+    tree_changes,
     verdicts,
 )
 from services.console.releases.draft import Draft
@@ -48,6 +49,7 @@ from services.console.releases.request import Request
 from services.console.rules import checks, data, house, neighbours, ownership, surroundings, trial
 from services.console.rules.finding import Finding, Proposal, refuse
 from services.console.rules.image import is_of_team
+from utopia.model.definition import trees
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -250,14 +252,17 @@ async def _draft(
         if spec.uses and spec.verbatim is None:
             spec = replace(spec, edges=settings.edges)
         drafting = partial(from_release.drafted, request, facts, release)
-    (image, lookup), host = await asyncio.gather(
+    live_trees = trees.images(facts.spec.application).values() if facts.spec else ()
+    (image, lookup), of_trees, host = await asyncio.gather(
         digests.pinned(settings, spec, facts.spec, returns=request.kind.returns),
+        registries.look_up(settings, set(trees.images(spec.application).values()) - set(live_trees)),
         _first_host(console, facts, spec, first.left or request.left),
     )
     outdated = bool(databases.generated(spec)) and await database_images.is_outdated(settings, image)
     drafted = drafting(switches.marked(spec.with_image(image), facts, release, outdated=outdated), host)
     shown = [each for each in drafted.changes if each.key != f"config.{switches.MARK}"]
-    return replace(drafted, changes=[*shown, *lines]), {image: lookup}, first
+    shown = await tree_changes.added(settings, shown, facts.spec, spec)
+    return replace(drafted, changes=[*shown, *lines]), {image: lookup, **of_trees}, first
 
 
 async def _secrets(console: Console, drafted: Draft) -> list[secrets.Secret]:

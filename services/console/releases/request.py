@@ -52,6 +52,8 @@ class Request(HasKind):
     of: str = ""
     # deploy: the content of each source in `files` of utopia.yaml, in base64
     files: dict[str, str] = field(default_factory=dict, repr=False)
+    # deploy: for each folder in `files`, by its path in the container, the digest of the image that has its content
+    folders: dict[str, str] = field(default_factory=dict)
     # deploy and remove: the applications (TEAM/NAME) that the client deploys or removes together with this one
     expected_apps: tuple[str, ...] = ()
     # deploy: secrets that the client sets between the plan and the start. Only a plan believes this

@@ -9,6 +9,9 @@ from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
 from services.console.records.failures import OTHER_PROCESSOR, REBUILD
 from services.console.rules.finding import Finding, Proposal
+from utopia.model.definition import trees
+
+_RESTORE = "bootstrap restore --part images   an operator restores it, if a backup has it"
 
 
 def is_of_team(proposal: Proposal) -> Iterator[Finding]:
@@ -33,13 +36,16 @@ def exists(proposal: Proposal) -> Iterator[Finding]:
         name = ImageName.of(image)
         advice = "utopia releases   choose another one" if proposal.kind.returns else "check its name, or push it"
         is_own = bool(name.registry) and name.registry == proposal.around.registry
-        restore = "bootstrap restore --part images   an operator restores it, if a backup has it"
         yield Finding(
             "image",
             f"the registry does not have the image {name.repository}:{name.version or 'latest'}",
-            next_steps=(restore, advice) if is_own and not proposal.kind.reads_file else (advice,),
+            next_steps=(_RESTORE, advice) if is_own and not proposal.kind.reads_file else (advice,),
             more={"missing_image": image} if is_own else {},
         )
+    for path, tree in trees.images(proposal.spec.application).items():
+        if proposal.around.images.get(tree, Lookup()).missing:
+            steps = ("utopia deploy   sends the folder again", *(() if proposal.kind.reads_file else (_RESTORE,)))
+            yield Finding(f"files.{path}", f"the registry does not have the content of {path}", next_steps=steps)
 
 
 def is_exact(proposal: Proposal) -> Iterator[Finding]:

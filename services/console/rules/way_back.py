@@ -58,7 +58,7 @@ async def obstacles_from(
     try:
         values = await asyncio.gather(*(specs.of_release(console, live.application.id, each) for each in releases))
         known = [spec for spec in values if spec]
-        images = {spec.application.image for spec in known}
+        images = {image for spec in known for image in spec.images}
         if ImageName.of(live.application.image).digest:  # a plan does not look it up either
             images.discard(live.application.image)
         if replaced:  # a deployment does not wait for other registries a second time

@@ -23,12 +23,18 @@ _ACCESS = {
     "owner": shapes.string(pattern=f"({USER})?", says="USER or USER:GROUP"),
     "mode": shapes.string(pattern="0[0-7]{3}", says="a mode such as 0600"),
 }
+_TREE = {
+    "image": shapes.string(most=512, pattern=r"[a-z0-9][\w.:/-]*@sha256:[0-9a-f]{64}", says="an image with its digest"),
+    "owner": _ACCESS["owner"],
+    "writable": shapes.boolean,
+}
 _SETUP = shapes.record(
     {
         "fill": shapes.boolean,
         "jobs": shapes.mapping(shapes.mapping(shapes.string(pattern=r"[^\x00]*", says="a text without NUL"))),
         "files": shapes.mapping(shapes.string(most=2 * files.MOST_BYTES, pattern=_BASE64, says="base64")),
         "access": shapes.mapping(shapes.record(_ACCESS, required=frozenset(_ACCESS))),
+        "trees": shapes.mapping(shapes.record(_TREE, required=frozenset(_TREE))),
         "folders": shapes.array(_FOLDER, most=MOST_FOLDERS),
         "original": _PATH,
     }
@@ -53,11 +59,11 @@ def _check(app: App, setup: dict[str, Any], problems: Problems) -> None:
     if not can_open_envelopes(app):
         problems.add(_PLACE, "needs an image and no executor of your own")
     if (
-        len(contents) > MOST_FILES
+        len(contents) + len(setup.get("trees", ())) > MOST_FILES
         or sum(len(text.rstrip("=")) * 3 // 4 for text in contents.values()) > files.MOST_BYTES
     ):
         problems.add(f"{_PLACE}/files", f"at most {MOST_FILES} files with {files.MOST_BYTES} bytes are allowed")
-    for path in (*contents, *setup.get("access", {})):
+    for path in (*contents, *setup.get("access", {}), *setup.get("trees", {})):
         _PATH(path, f"{_PLACE}/files", problems)
     if contents.keys() & app.secret_files.keys():
         problems.add(f"{_PLACE}/files", "a file has the path of a secret")

@@ -21,6 +21,7 @@ from services.scheduler.policy import limits
 from services.scheduler.policy.permissions import AS_MARATHON, Permissions, of_app
 from services.scheduler.secrets import envelope
 from services.scheduler.secrets.vault import Vault
+from utopia.model.definition import trees
 from utopia.model.definition.labels import SETUP
 
 Json = dict[str, Any]
@@ -60,7 +61,8 @@ def build(
     if sealed:
         command["environment"]["variables"].append(envelope.MARK)
         if SETUP in app.env:
-            command["environment"]["variables"].append(envelope.SETUP_MARK)
+            has_trees = trees.of_definition({"env": app.env})
+            command["environment"]["variables"] += [envelope.SETUP_MARK, *([envelope.TREES_MARK] if has_trees else [])]
     bridge = settings.mesos_bridge_name
     container = container_info(app, ports.mappings, instance.task_id, inside, mesos_bridge=bridge)
     may = of_app(settings.policy, app.id)

@@ -31,6 +31,7 @@ MARK = {
     "secret": {"type": "REFERENCE", "reference": {"name": "data"}},
 }
 SETUP_MARK = {**MARK, "name": "UTOPIA_SETUP_NEEDS_AGENT_0_4"}
+TREES_MARK = {**MARK, "name": "UTOPIA_FOLDERS_NEED_AGENT_0_6"}
 _MOST_VARIABLE = 127 * 1024  # bytes; Linux starts no program with 128 KiB in one
 
 

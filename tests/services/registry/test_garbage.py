@@ -45,8 +45,12 @@ def test_only_images_of_releases_stay(registry):
     old, live = (push(registry, ann, "shop/cart", tag, tag.encode()) for tag in ("old", "live"))
     push(registry, ann, "shop/other", "1", b"other")
     registry.release("shop:cart", 7, f"registry.example.com:5000/shop/cart:old@{live}")  # its tag has moved
-    assert "removed 1 of 3 images and 2 layers" in collecting(registry).communicate(timeout=180)[1]
-    assert layers(registry) == 5  # two images with a layer and a manifest each, and their common configuration
+    push(registry, ann, "shop/cart/utopia-files", "a", b"only planned")
+    site = push(registry, ann, "shop/cart/utopia-files", "b", b"site")
+    files = {"/site": {"tree": {"image": f"registry.example.com:5000/shop/cart/utopia-files@{site}"}}}
+    registry.put("apps/shop:cart/releases/6", {"image": "nginx", "spec": {"application": {"files": files}}})
+    assert "removed 2 of 5 images and 4 layers" in collecting(registry).communicate(timeout=180)[1]
+    assert layers(registry) == 7  # three images with a layer and a manifest each, and their common configuration
     assert push(registry, ann, "shop/cart", "old", b"old") == old
 
 

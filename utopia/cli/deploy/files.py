@@ -1,27 +1,47 @@
-"""Read the sources of `files` from the folder of utopia.yaml."""
+"""Read the sources of `files` from the folder of utopia.yaml, and send its folders to the registry."""
 
 from __future__ import annotations
 
-import os
 from functools import partial
 from pathlib import Path
+from typing import TYPE_CHECKING, Any
 
 from utopia.base import reading_files
-from utopia.model.definition import Application, files
+from utopia.base.errors import Exit, UtopiaError
+from utopia.client.machine import trees as local_trees
+from utopia.model.definition import Application, files, trees
+
+if TYPE_CHECKING:
+    from utopia.client.console.environments import Environment
+    from utopia.client.screen.output import Screen
 
 
 def attached(app: Application, path: str) -> Application:
     """Return the application of the file at `path` with the content of its files. Raise DefinitionError."""
-    return files.attached(app, path, partial(_read, Path(path).absolute().parent.resolve()))
+    folder = Path(path).absolute().parent.resolve()
+    return files.attached(app, path, partial(_read, folder), partial(local_trees.at, folder), local_trees.entries)
 
 
 def _read(folder: Path, source: str) -> bytes:
-    file = Path(os.path.realpath(folder / source))
-    if not file.is_relative_to(folder):
-        raise ValueError("it is a link that leads out of the folder")
+    file = local_trees.inside(folder, source)
     try:
         if file.exists() and not file.is_file():
-            raise ValueError("it is a folder; name each file" if file.is_dir() else "it is not a regular file")
+            raise ValueError("it is a folder" if file.is_dir() else "it is not a regular file")
         return reading_files.start(file, files.MOST_BYTES + 1)
     except OSError as error:
         raise ValueError(error.strerror) from error
+
+
+def pushed(
+    screen: Screen, environment: Environment, about: dict[str, Any], app: Application, *, is_preview: bool
+) -> dict[str, str]:
+    """Return the digest of each tree, by its path in the container. Raise UtopiaError."""
+    from utopia.client.console.registry import Repository
+    from utopia.client.machine.transfer import tree_images
+
+    if not about["registry"]:
+        what = f"{about['environment']} has no registry for the folders of `files`; nothing was changed"
+        raise UtopiaError(what, Exit.INVALID, next_steps=["COPY them into the image, or name single files"])
+    place = Repository(environment, about["registry"]["push"], trees.repository(app, is_preview=is_preview))
+    with screen.progress("Sending the folders of `files`...") as show:
+        return {target: tree_images.push(app, target, place, show) for target in trees.images(app)}

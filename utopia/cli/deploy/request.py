@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from utopia.base.errors import Exit, UsageError, UtopiaError
+from utopia.cli.deploy import files as deploy_files
 from utopia.cli.deploy import from_environment
 from utopia.cli.deploy import image as deploy_image
 from utopia.cli.shared import context
@@ -16,7 +17,7 @@ from utopia.client.console.client import Console, app_path
 from utopia.client.console.environments import Environment
 from utopia.client.screen.output import Screen
 from utopia.model import variables
-from utopia.model.definition import Application, files, previews, projects, storing
+from utopia.model.definition import Application, files, previews, projects, storing, trees
 from utopia.model.definition.declaring import walk
 from utopia.model.definition.generated_names import with_team
 from utopia.model.names import PREVIEW_IMAGES
@@ -56,6 +57,8 @@ def completed(
     request = {"do": "deploy", **start, "path": args.file, "tag": args.tag, "overwrite": args.overwrite}
     if contents := files.contents(app):
         request["files"] = contents
+    if trees.images(app):
+        request["folders"] = deploy_files.pushed(screen, console.environment, about, app, is_preview="preview" in args)
     if origin := getattr(args, "from_env", ""):
         request["image"] = from_environment.image(screen, origin, console, about, app.id)
     elif _must_build(args, screen, console, app, request):
@@ -69,6 +72,7 @@ def _check_console(app: Application, about: dict[str, Any]) -> None:
     """Refuse what an older console would report as a misspelled setting, and only after the build."""
     version = tuple(map(int, re.findall(r"[0-9]+", str(about.get("version")))))
     used = [f"`{'.'.join(path)}`" for path, each, value in walk(app) if each.since > version and value != each.default]
+    used += ["folders in `files`"] if trees.images(app) and version < (0, 6) else []
     if used and version:
         what = f"{about['environment']} runs release {about['version']}, which lacks {', '.join(used)}"
         steps = ["ask an operator to upgrade the environment, or remove that from the file"]

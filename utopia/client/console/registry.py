@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
-from typing import Any, NamedTuple
+from typing import IO, Any, NamedTuple
 from urllib.parse import quote, urlencode, urlsplit
 
 from utopia.base.errors import Exit, UtopiaError
@@ -150,6 +150,13 @@ def download(source: Repository, blob: Json) -> Iterator[bytes]:
             if not left and digest != f"sha256:{seen.hexdigest()}":
                 raise source.failure(f"the layer {digest} does not match its digest", Exit.INVALID)
             yield piece
+
+
+def pieces(file: IO[bytes]) -> Iterator[bytes]:
+    """Yield a file from its start."""
+    file.seek(0)
+    while piece := file.read(PIECE):
+        yield piece
 
 
 def counted(pieces: Iterable[bytes], size: int, title: str, show: Callable[[str], None]) -> Iterator[bytes]:

@@ -6,6 +6,7 @@ import base64
 from collections.abc import Mapping
 from dataclasses import replace
 
+from utopia.client.machine import tree_volumes
 from utopia.client.machine.container import Options
 from utopia.model.definition import (
     Application,
@@ -34,7 +35,8 @@ def options(app: Application, secrets: Mapping[str, bytes]) -> Options:
         variables={name: value for name, value in definition["env"].items() if isinstance(value, str)}
         | {name: value.decode() for name, value in secrets.items() if app.secrets.get(name) == ""},
         files={app.secrets[name]: value for name, value in secrets.items() if app.secrets.get(name)}
-        | {path: base64.b64decode(file.content or "") for path, file in app.files.items()},
+        | {path: base64.b64decode(file.content or "") for path, file in app.files.items() if not file.tree},
+        trees=tree_volumes.of(app),
         access=container_setup.access(app),
         owned=app.folders if app.user else (),
         data=() if app.user else app.folders,

@@ -5,6 +5,7 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Iterable, Iterator
+from fnmatch import fnmatchcase
 from pathlib import Path
 
 from utopia.base import reading_files
@@ -26,16 +27,21 @@ def copied_env_files(context: Path, folder: Path, dockerfile: Path, text: str) -
     names = sorted(
         path.relative_to(context).as_posix()
         for path in found
-        if _WITHOUT_VALUES.isdisjoint(path.name.split(".")) and posixpath.isfile(path)  # a virtualenv may be `.env`
+        if is_env_file(path.name) and posixpath.isfile(path)  # a virtualenv may be `.env`
     )
     return _copied(context, dockerfile, text, names)
+
+
+def is_env_file(name: str) -> bool:
+    """Return whether a file of this name usually has the values of variables."""
+    return any(fnmatchcase(name, each) for each in _ENV_FILES) and _WITHOUT_VALUES.isdisjoint(name.split("."))
 
 
 def _copied(context: Path, dockerfile: Path, text: str, names: Iterable[str]) -> list[str]:
     return [
         name
         for name in names
-        if any(_matches(source, name) for source in _sources(text)) and not is_ignored(context, dockerfile, name)
+        if any(matches(source, name) for source in _sources(text)) and not is_ignored(context, dockerfile, name)
     ]
 
 
@@ -56,7 +62,7 @@ def is_ignored(context: Path, dockerfile: Path, name: str) -> bool:
     lines = reading_files.text(file, errors="replace").splitlines() if file.is_file() else []
     for line in (each.strip() for each in reversed(lines) if not each.startswith("#")):
         pattern = line.removeprefix("!").strip()
-        if _clean(pattern) != "." and _matches(pattern, name):
+        if _clean(pattern) != "." and matches(pattern, name):
             return not line.startswith("!")
     return False
 
@@ -71,7 +77,7 @@ def _clean(pattern: str) -> str:
     return posixpath.normpath(pattern.lstrip("/"))
 
 
-def _matches(pattern: str, name: str) -> bool:
+def matches(pattern: str, name: str) -> bool:
     """Return whether a pattern names the file, or a folder above it."""
     parts = re.findall(r"\*\*/?|\[\^?[\w.-]+\]|\\?.", _clean(pattern))
     expression = "".join(_WILDCARDS.get(each) or (each if len(each) > 2 else re.escape(each[-1])) for each in parts)

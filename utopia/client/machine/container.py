@@ -11,12 +11,12 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from utopia.client.machine import container_files, data_owner, docker, image_settings
+from utopia.client.machine import container_files, data_owner, docker, image_settings, tree_volumes
 from utopia.client.screen import redrawing
 from utopia.model.definition.application import Access
 
@@ -42,6 +42,7 @@ class Options:
     owned: Sequence[str] = ()  # folders that the container's user gets
     data: Sequence[str] = ()  # folders that the image's user gets if they are new
     prepare: Callable[[str], None] | None = None  # gets the container's id before the start
+    trees: Mapping[str, tree_volumes.Copy] = field(default_factory=dict, repr=False)  # the folders of `files`
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,6 +117,15 @@ class Container:
 @contextmanager
 def started(image: str, options: Options) -> Iterator[Container]:
     """Run a container for the time of the block."""
+    with (
+        tree_volumes.filled(image, options.trees) as mounts,
+        _started(image, replace(options, more=[*options.more, *mounts])) as container,
+    ):
+        yield container
+
+
+@contextmanager
+def _started(image: str, options: Options) -> Iterator[Container]:
     words = ["create"]  # a failed `run` would leave a container behind
     words += [f"--publish=127.0.0.1:{outside or ''}:{inside}" for inside, outside in options.ports.items()]
     if options.memory:  # without swap, as on the platform
@@ -131,6 +141,7 @@ def started(image: str, options: Options) -> Iterator[Container]:
         data_owner.give(container.id, options.data)
         if options.files or options.owned:
             container_files.copy(container.id, options.files, options.access, options.owned)
+        tree_volumes.fill_data(container.id, options.trees)
         if options.prepare:
             options.prepare(container.id)
         docker.run(["start", container.id], what="the container cannot be started")

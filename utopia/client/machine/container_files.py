@@ -9,6 +9,7 @@ import time
 from collections.abc import Mapping, Sequence
 from itertools import takewhile
 from pathlib import Path, PurePosixPath
+from typing import IO
 
 from utopia.base.errors import Exit, UtopiaError
 from utopia.client.machine import docker
@@ -19,7 +20,7 @@ def copy(container: str, files: Mapping[str, bytes], access: Mapping[str, Access
     """Copy the files, and give the folders of `owned` to the container's user. Raise UtopiaError."""
     buffer = io.BytesIO()
     owners = {each.owner for each in access.values()} | ({""} if owned else set())
-    ids = {owner: _ids(container, owner) for owner in owners}
+    ids = {owner: ids_of(container, owner) for owner in owners}
     with tarfile.open(fileobj=buffer, mode="w") as archive:
         for path in owned:
             _add(archive, path, ids[""], 0o750)
@@ -37,7 +38,7 @@ def copy(container: str, files: Mapping[str, bytes], access: Mapping[str, Access
 
 def copy_tree(container: str, source: Path, target: str) -> None:
     """Copy a folder or file of this machine for the container's user. Links stay links. Raise UtopiaError, OSError."""
-    ids = _ids(container, "")
+    ids = ids_of(container, "")
 
     def owned(entry: tarfile.TarInfo) -> tarfile.TarInfo | None:
         (entry.uid, entry.gid), entry.uname, entry.gname = ids, "", ""
@@ -46,9 +47,14 @@ def copy_tree(container: str, source: Path, target: str) -> None:
     with tempfile.TemporaryFile() as buffer:
         with tarfile.open(fileobj=buffer, mode="w") as archive:
             archive.add(source.resolve(), target.lstrip("/"), filter=owned)
-        buffer.seek(0)
-        words = ["cp", *(["--archive=false"] if docker.is_podman() else []), "-", f"{container}:/"]
-        docker.pipe(words, pieces=iter(lambda: buffer.read(1 << 20), b""), what=f"{source} cannot be copied")
+        unpack(container, buffer, f"{source} cannot be copied")
+
+
+def unpack(container: str, archive: IO[bytes], what: str) -> None:
+    """Unpack an archive at the top of the container, with its owners. Raise UtopiaError with `what`."""
+    archive.seek(0)
+    words = ["cp", *(["--archive=false"] if docker.is_podman() else []), "-", f"{container}:/"]
+    docker.pipe(words, pieces=iter(lambda: archive.read(1 << 20), b""), what=what)
 
 
 def _add(archive: tarfile.TarFile, path: str, ids: tuple[int, int], mode: int, content: bytes | None = None) -> None:
@@ -67,7 +73,8 @@ def _exists(container: str, path: str) -> bool:
     return "\0" in start
 
 
-def _ids(container: str, owner: str) -> tuple[int, int]:
+def ids_of(container: str, owner: str) -> tuple[int, int]:
+    """Return the numbers for USER or USER:GROUP. The default is the container's user. Raise UtopiaError."""
     owner = owner or docker.inspect("container", container, what="the container is gone")["Config"]["User"]
     user, _, group = owner.partition(":")
     row = _row(container, "/etc/passwd", user if user not in ("", "root") else "0")

@@ -20,7 +20,7 @@ def give(container: str, folders: Sequence[str]) -> None:
     inspected = docker.inspect("container", container, what="the container is gone") if folders else {}
     if not folders or (inspected["Config"].get("User") or "0").partition(":")[0] in ("0", "root"):
         return
-    ids = container_files._ids(container, "")
+    ids = container_files.ids_of(container, "")
     for folder in folders:
         try:
             with archives.of(container, folder) as archive:

@@ -39,11 +39,17 @@ def of(context: Path) -> Found:
         if is_database and index is None:
             index = _git_index(context)
         is_local = is_database and (base == "db.sqlite3" or os.fsencode(name) + b"\0" not in (index or b""))
-        if is_local or _IS_KEY.fullmatch(base) or (_MAY_BE_KEY.fullmatch(base) and _has_key(context / name)):
+        if is_local or is_key(context / name):
             found.private.append(name)
         elif _BY_PATTERN.fullmatch(base):
             found.shared.append(name)
     return found
+
+
+def is_key(file: Path) -> bool:
+    """Return whether it holds a private key. Only files with a likely name are read."""
+    name = file.name.lower()
+    return bool(_IS_KEY.fullmatch(name) or (_MAY_BE_KEY.fullmatch(name) and _has_key(file)))
 
 
 def _files(context: Path) -> Iterator[str]:

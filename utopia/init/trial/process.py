@@ -92,7 +92,7 @@ class Process:
         folders = [path for path, source in subject.copies.items() if source.is_dir()]
         owners = dict.fromkeys((*self._seen.volumes, *folders), self.title) | dict.fromkeys(app.folders, "")
         volumes = {path: self._sandbox.volume(f"{subject.app.id} {owner}", path) for path, owner in owners.items()}
-        self._volumes = list(volumes)
+        self._volumes = [*volumes, *(path for path, each in found.trees.items() if each.writable)]
         new = [path for path, (_, is_new) in volumes.items() if is_new]
         due = [path for path in sorted(subject.copies) if path in new or path not in folders]
         key = subject.app.id if self.name == MAIN else self.title

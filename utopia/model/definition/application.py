@@ -223,8 +223,8 @@ class Application:
     files: Mapping[str, File] = setting(
         container.file,
         {},
-        "Read-only files by their path in the container, 128 KiB in all. `/etc/app.conf: app.conf` is short for "
-        "`source`. See docs/develop/containers.md.",
+        "Read-only files and folders by their path in the container. Single files have 128 KiB in all. "
+        "`/etc/app.conf: app.conf` is short for `source`. See docs/develop/containers.md.",
         private=True,
     )
     private: bool = setting(values.yes, False, "Only other applications reach it. Not with `routes`, `tcp` or `edge`.")

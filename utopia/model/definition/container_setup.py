@@ -4,6 +4,7 @@
     jobs      {JOB: {VARIABLE: VALUE}}
     files     {PATH: BASE64}
     access    {PATH: {"owner", "mode"}}, for files and secret files
+    trees     {PATH: {"image", "owner", "writable"}}, for the folders of `files`
     folders   all paths of `data`; `original` is the path whose files were there before it had several
 
 Our scheduler reads it (services/scheduler/definitions/container_setup.py). No container gets the variable.
@@ -25,7 +26,12 @@ def variable(app: Application, original_data: str = "") -> dict[str, str]:
     setup: dict[str, Any] = {
         "fill": bool(app.databases or (app.secrets and any(references.named(value, app.secrets) for value in values))),
         "jobs": {name: dict(job.config) for name, job in app.jobs.items() if job.config},
-        "files": {path: file.content for path, file in app.files.items()},
+        "files": {path: file.content for path, file in app.files.items() if not file.tree},
+        "trees": {
+            path: {"image": file.tree.image, "owner": file.access.owner, "writable": file.writable}
+            for path, file in app.files.items()
+            if file.tree
+        },
         "access": {path: asdict(each) for path, each in access(app).items()},
     }
     original = original_data or app.data
@@ -38,4 +44,4 @@ def variable(app: Application, original_data: str = "") -> dict[str, str]:
 def access(app: Application) -> dict[str, Access]:
     """Return owner and mode by path. Other secret files belong to root, and all can read them."""
     of_secrets = {path: each for name, each in app.secret_access.items() if (path := app.secrets.get(name))}
-    return of_secrets | {path: file.access for path, file in app.files.items()}
+    return of_secrets | {path: file.access for path, file in app.files.items() if not file.tree}

@@ -104,7 +104,9 @@ def _of_database(app: Application, database: Database) -> Any:
 
 
 def _of_file(file: File) -> Any:
-    return file.source if file.access == Access() else {"source": file.source, **_given(asdict(file.access))}
+    more = {} if file.access == Access() else _given(asdict(file.access))
+    more |= {key: value for key, value in (("without", list(file.without)), ("writable", file.writable)) if value}
+    return {"source": file.source, **more} if more else file.source
 
 
 def _of_route(app: Application, route: str) -> Any:

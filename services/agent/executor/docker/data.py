@@ -7,9 +7,7 @@ user could not write to it.
 
 from __future__ import annotations
 
-import csv
 import fcntl
-import io
 import json
 import os
 import stat
@@ -22,6 +20,7 @@ from services.agent.data import folders as data_folders
 from services.agent.data import hold, layout, loss
 from services.agent.data.folders import Folder
 from services.agent.executor.docker import image as docker_image
+from services.agent.executor.docker import trees
 from services.agent.executor.docker.client import DockerClient
 from services.agent.executor.task import TaskError
 from services.agent.values import Json
@@ -93,14 +92,15 @@ def _created(folder: Folder, volume: Json, container: Json, docker: DockerClient
     if layout.is_divided(folder):
         _check_closed(folder, docker)
     elif paths == [original]:
-        folder.create(partial(_copy, docker, container, inside))
+        folder.create(partial(_copy, docker, container, setup, inside))
         return [volume]
     else:
         layout.divide(folder)
         _lock(folder).write_text(str(folder.path.stat().st_ino))
     if original.startswith("/"):  # not a path in the sandbox
         layout.align(folder, paths, original)
-    parts = {path: layout.part(folder, path, original, partial(_copy, docker, container, path)) for path in paths}
+    copy = partial(_copy, docker, container, setup)
+    parts = {path: layout.part(folder, path, original, partial(copy, path)) for path in paths}
     return [{**volume, "container_path": path, "host_path": str(host)} for path, host in parts.items()]
 
 
@@ -119,15 +119,10 @@ def _lock(folder: Folder) -> Path:
     return STARTS / folder.app.replace("/", ":")
 
 
-def _copy(docker: DockerClient, container: Json, inside: str, target: Path) -> None:
-    if not inside.startswith("/"):  # a path in the sandbox
+def _copy(docker: DockerClient, container: Json, setup: Json, inside: str, target: Path) -> None:
+    if not inside.startswith("/") or trees.fill(docker, container, setup, inside, target):  # or a path in the sandbox
         return
-    options = (f"volume-opt={option}" for option in ("type=none", "o=bind", f"device={target}"))
-    mount = io.StringIO()
-    # Docker reads CSV here. With quotes, a comma in the path stays a part of the path.
-    csv.writer(mount, quoting=csv.QUOTE_ALL, lineterminator="").writerow(["type=volume", f"target={inside}", *options])
-    # The files stay afterwards: the volume only refers to them.
-    with docker_image.opened(docker, container, f"--mount={mount.getvalue()}") as image:
+    with docker_image.opened(docker, container, docker_image.filling(inside, target)) as image:
         if image.has_default_user:
             return
         ids, status = image.ids(), target.stat()

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import csv
 import io
 import json
 import posixpath
 import tarfile
 from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import Path
 from urllib.parse import quote
 
 from services.agent.executor.docker.client import DockerClient
@@ -72,6 +74,15 @@ class Image:
 def parameter(container: Json, key: str) -> list[str]:
     """Return the values that a ContainerInfo has for one of Docker's parameters."""
     return [each["value"] for each in container["docker"].get("parameters", []) if each["key"] == key]
+
+
+def filling(inside: str, target: Path) -> str:
+    """Return the option with which Docker copies a path of the image into an empty folder. The files stay there."""
+    options = (f"volume-opt={option}" for option in ("type=none", "o=bind", f"device={target}"))
+    mount = io.StringIO()
+    # Docker reads CSV here. With quotes, a comma in the path stays a part of the path.
+    csv.writer(mount, quoting=csv.QUOTE_ALL, lineterminator="").writerow(["type=volume", f"target={inside}", *options])
+    return f"--mount={mount.getvalue()}"
 
 
 @contextmanager

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import PurePosixPath
 
 from services.agent.executor.docker.variables import Variables, divide
-from services.agent.executor.envelope import MARK, SETUP_MARK, Opened
+from services.agent.executor.envelope import MARK, SETUP_MARK, TREES_MARK, Opened
 from services.agent.executor.task import TaskError
 from services.agent.values import Json, limit, plain_variables, ports, scalar, secret_variables
 
@@ -150,7 +150,7 @@ def _variables(command: Json, settings: RunSettings, sealed: Opened | None, assi
         variable["name"]
         for variable in command.get("environment", {}).get("variables", [])
         if variable.get("type") == "SECRET"
-        and variable["name"] not in (*secrets, *([MARK, SETUP_MARK] if sealed else []))
+        and variable["name"] not in (*secrets, *([MARK, SETUP_MARK, TREES_MARK] if sealed else []))
     ]
     if unresolved:
         raise TaskError(f"Secrets by reference are not possible in Docker tasks: {', '.join(sorted(unresolved))}")

@@ -19,7 +19,7 @@ from typing import Any
 
 from services.agent.executor import envelope, probes
 from services.agent.executor.database_checks import Sparing
-from services.agent.executor.docker import attach, create, data, files, gate, links, private
+from services.agent.executor.docker import attach, create, data, files, gate, links, private, trees
 from services.agent.executor.docker import check as docker_check
 from services.agent.executor.docker import log as docker_log
 from services.agent.executor.docker.client import CLIENT_FAILED, DockerClient, State
@@ -53,10 +53,13 @@ class DockerTask(Task):
         sealed = envelope.opened(info)
         compose(info, limited, sealed)  # an impossible task creates no folder
         setup = sealed.setup if sealed else {}
+        trees.pull(docker, setup)
         data.announce(info)
         with ExitStack() as stack:
             stack.enter_context(data.turn(info["container"]))
             container = data.prepare(info["container"], docker, setup=setup)
+            self._trees, copies = trees.place(container, docker, settings.sandbox, setup)
+            container["volumes"] += copies
             self._placed = files.place(container, docker, settings, setup)
             container["volumes"] += self._placed.volumes
             self._line = compose({**info, "container": container}, limited, sealed)
@@ -97,6 +100,7 @@ class DockerTask(Task):
         finally:
             self._ended.set()
             guard.dismiss()
+            trees.remove(self._trees)
 
     def stop(self, grace: float) -> None:
         """Repeat until the end: the container may not have started yet, or the daemon may be restarting."""

@@ -7,6 +7,8 @@ from collections.abc import Callable, Collection, Iterator
 
 from services.backup import live
 from services.backup.parts.zookeeper.nodes import Nodes, parent
+from services.common import release_images
+from utopia.model.definition import trees
 from utopia.model.image_name import ImageName
 
 _VERSION = re.compile(r"/marathon/utopia/apps/[^/]+/[^/]+")
@@ -48,7 +50,9 @@ def former_names(nodes: Nodes, registry: str, has: Callable[[ImageName], bool]) 
 def _named(nodes: Nodes) -> Iterator[tuple[ImageName, bool]]:
     for records in live.releases(nodes).values():
         for release in records.values():
-            yield ImageName.of(str(release.get("image", ""))), release.get("result") == live.WAS_LIVE
+            for image in (str(release.get("image", "")), *release_images.of_trees(release)):
+                yield ImageName.of(image), release.get("result") == live.WAS_LIVE
     for path in filter(_VERSION.fullmatch, nodes):  # jobs and runs have the image of their application
-        image = (live.document(nodes, path).get("container") or {}).get("image") or ""
-        yield ImageName.of(image), live.document(nodes, parent(path)).get("current") == path.rpartition("/")[2]
+        definition = live.document(nodes, path)
+        for image in ((definition.get("container") or {}).get("image") or "", *trees.of_definition(definition)):
+            yield ImageName.of(image), live.document(nodes, parent(path)).get("current") == path.rpartition("/")[2]

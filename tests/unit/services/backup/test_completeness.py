@@ -4,9 +4,10 @@ import json
 import random
 
 import pytest
-from samples.live_platform import APP, IMAGE, KEY, REGISTRY, RELEASE, SECRETS, VERSION, node, state, whole
+from samples.live_platform import APP, FOLDER, IMAGE, KEY, REGISTRY, RELEASE, SECRETS, VERSION, node, state, whole
 
 from services.backup import completeness
+from services.backup.parts.images import needed
 from services.backup.repository.manifest import Missing
 
 SECRET = "secrets shop/db/PASSWORD"
@@ -102,3 +103,11 @@ def test_a_deleted_folder_is_no_gap_until_the_application_runs_again(tmp_path, s
     saved.folders.clear()
     saved.nodes[RELEASE] = node(json.loads(saved.nodes[RELEASE].data) | {"data_removed": 2, "adjusted": scaled})
     assert gaps(saved) == expected
+
+
+def test_a_folder_of_files_is_saved_and_missed_like_an_image(tmp_path):
+    saved = whole(tmp_path, "files: {/site: site}")
+    assert gaps(saved) == {f"images {FOLDER}"}
+    for only in (RELEASE, APP):  # the record serves a rollback, and the definition a restart
+        nodes = {path: each for path, each in saved.nodes.items() if path.startswith(only)}
+        assert {str(name): must for name, must in needed.of(nodes, REGISTRY).items()} == {IMAGE: True, FOLDER: True}

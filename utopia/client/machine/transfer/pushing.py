@@ -10,7 +10,7 @@ import gzip
 import hashlib
 import json
 import tarfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from typing import IO
 
 from utopia.base.errors import Exit, UtopiaError
@@ -99,24 +99,18 @@ def _layer(file: IO[bytes], target: Repository, title: str, show: Show) -> Json:
         return _stored(file, compression, target, title, show)
     with cache.scratch() as packed:
         with gzip.GzipFile("", "wb", 6, packed, mtime=0) as packer:  # without name and time, the digest repeats
-            packer.writelines(registry.counted(_pieces(file), file.seek(0, 2), f"compressing {title}", show))
+            packer.writelines(registry.counted(registry.pieces(file), file.seek(0, 2), f"compressing {title}", show))
         return _stored(packed, "gzip", target, title, show)
 
 
 def _stored(file: IO[bytes], compression: str, target: Repository, title: str, show: Show) -> Json:
     seen = hashlib.sha256()
-    for piece in _pieces(file):
+    for piece in registry.pieces(file):
         seen.update(piece)
     digest, size = f"sha256:{seen.hexdigest()}", file.tell()
     blob = {"mediaType": f"{OCI}.layer.v1.tar+{compression}", "digest": digest, "size": size}
     if registry.has(target, "blobs", digest):
         show(f"the registry has {title}")
     else:
-        registry.upload(target, blob, registry.counted(_pieces(file), size, f"sending {title}", show))
+        registry.upload(target, blob, registry.counted(registry.pieces(file), size, f"sending {title}", show))
     return blob
-
-
-def _pieces(file: IO[bytes]) -> Iterator[bytes]:
-    file.seek(0)
-    while piece := file.read(registry.PIECE):
-        yield piece

@@ -75,10 +75,8 @@ def check_container(app: Application, top: Section) -> None:
         top.reject("files", WrongError(f"at most {MOST_FILES} files"))
         return
     for path, each in app.files.items():
-        others = [*filter(None, app.secrets.values()), *(other for other in app.files if other != path)]
-        clashes = [other for other in (*others, *app.folders) if f"{other}/".startswith(f"{path}/")]
-        clashes += [other for other in others if path.startswith(f"{other}/")]
-        if clashes:
+        clashes = [other for other in filter(None, app.secrets.values()) if f"{path}/".startswith(f"{other}/")]
+        if clashes := [*clashes, *(other for other in app.folders if other == path)]:  # files.py checks those below it
             reject(f"files.{path}", each.source, "a path of its own", f"another setting has {clashes[0]}")
 
 

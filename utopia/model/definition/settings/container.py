@@ -18,7 +18,7 @@ MOST_FOLDERS, MOST_FILES = 16, 50
 LONGEST_FOLDER = 200  # of several: the path becomes the name of a folder on the host
 _ACCOUNT = r"(?:[A-Za-z_][A-Za-z0-9_.-]{0,31}|1?[0-9]{1,9})"
 USER = rf"{_ACCOUNT}(?::{_ACCOUNT})?"
-_FILE = "a file, or `source` with `owner` and `mode`, for example {source: start.sh, mode: 0555}"
+_FILE = "a path, or `source` with `owner`, `mode`, `without` and `writable`, for example {source: start.sh, mode: 0555}"
 MODE = forms.text("(0o?)?[0-7]{3}", int, exclusiveMaximum=778)
 
 
@@ -48,12 +48,23 @@ class Access:
 
 
 @dataclass(frozen=True, slots=True)
+class Tree:
+    """Where the content of a folder is: see trees.py. The console knows its `image`, and a client its `local` path."""
+
+    image: str = ""
+    local: str = field(default="", compare=False)
+
+
+@dataclass(frozen=True, slots=True)
 class File:
-    """A file from the folder of utopia.yaml. `content` is in base64, and None until `files.attached` adds it."""
+    """A file or folder beside utopia.yaml. `files.attached` adds a file's `content` in base64, or a folder's `tree`."""
 
     source: str
     access: Access = field(default_factory=Access)
     content: str | None = field(default=None, repr=False)
+    without: tuple[str, ...] = ()
+    writable: bool = False
+    tree: Tree | None = None
 
 
 @kind(forms.typed(str, list, float, bool, items=forms.SCALAR))
@@ -116,11 +127,17 @@ def own_file(item: Item) -> str:
 
 
 _OF_FILE = {
-    "source": forms.described(kind_of(own_file).form, "A file in the folder of `utopia.yaml`, or below it."),
+    "source": forms.described(kind_of(own_file).form, "A file or a folder beside `utopia.yaml`, or below."),
     "owner": forms.described(
         kind_of(user).form, "`USER` or `USER:GROUP`, also of missing parent folders. Default: the container's user"
     ),
-    "mode": forms.described(MODE, "Octal permissions. Default: `0444`"),
+    "mode": forms.described(MODE, "Octal permissions of a file. Default: `0444`"),
+    "without": forms.described(
+        forms.listed(kind_of(values.text).form), "What a folder leaves out, as patterns of `.dockerignore` without `!`."
+    ),
+    "writable": forms.described(
+        kind_of(values.yes).form, "Each instance may change its own copy of a folder, until it ends. Default: `false`"
+    ),
 }
 _LONG_OR_SHORT = forms.record(_OF_FILE, ["source"]) | forms.text("[^/].*", dict, float, bool, signed=True)
 
@@ -133,7 +150,11 @@ def file(key: str, item: Item) -> File:
     given = long_form(item, "source").content
     if not isinstance(given, dict) or "source" not in given or given.keys() - _OF_FILE.keys():
         raise WrongError(_FILE)
-    return File(own_file(given["source"]), access(given, Access().mode))
+    without = values.listed(values.text)(given["without"]) if "without" in given else ()
+    if any(each.startswith("!") for each in without):
+        raise WrongError("patterns without ! in `without`")
+    writable = "writable" in given and values.yes(given["writable"])
+    return File(own_file(given["source"]), access(given, Access().mode), without=without, writable=writable)
 
 
 def access(given: Mapping[str, Item], usual_mode: str) -> Access:

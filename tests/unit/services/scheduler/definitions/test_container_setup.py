@@ -59,6 +59,9 @@ def test_a_value_that_no_variable_can_have(tmp_path, value):
         {"files": {"/db": ""}},
         {"access": {"/db": {"owner": "", "mode": "4755"}}},
         {"folders": ["/a"]},
+        {"trees": {"/a": {"image": f"--privileged@sha256:{'a' * 64}", "owner": "", "writable": False}}},
+        {"trees": {"/a": {"image": "a:latest", "owner": "", "writable": False}}},
+        {"trees": {"a": {"image": f"a@sha256:{'a' * 64}", "owner": "", "writable": False}}},
         {"jobs": {"j": {"A=": "b"}}},
     ],
 )

@@ -31,7 +31,8 @@ def read(text, environment=""):
         ("files: {/a: ../b}", "files./a", "inside"),
         ("files: {a: b}", "files.a", "before the colon"),
         ("files: {/a: {source: b, mode: 4755}}", "files./a", "octal"),
-        ("files: {/a: b}\ndata: /a/b", "files./a", "of its own"),
+        ("files: {/a: b}\ndata: /a", "files./a", "of its own"),
+        ("files: {/a: {source: b, without: ['!c']}}", "files./a", "without !"),
         ("secrets: {K: {mode: 0600}}", "secrets", "`file`"),
         ("secrets: {K: {file: /k, uid: 1}}", "secrets", "`owner`"),
         ("secrets: [K]\nrelease: {command: a, config: {K: b}}", "release.config.K", "not in `secrets`"),
@@ -97,14 +98,33 @@ def test_an_environment_changes_the_source_and_keeps_the_mode():
 
 
 def test_all_unusable_sources_are_reported(tmp_path):
-    (tmp_path / "app/folder").mkdir(parents=True)
+    (tmp_path / "app").mkdir()
     (tmp_path / "outside").touch()
     (tmp_path / "app/link").symlink_to("../outside")
     (tmp_path / "app/full").write_bytes(bytes(files.MOST_BYTES))
     (tmp_path / "app/more").write_text("x")
     os.mkfifo(tmp_path / "app/pipe")
-    wrong = ["more", "folder", "link", "pipe", "missing"]
+    wrong = ["more", "link", "pipe", "missing"]
     app = read("files:\n" + "".join(f"  /{name}: {name}\n" for name in ("full", *wrong)))
     with pytest.raises(definition.DefinitionError) as caught:
         deploy_files.attached(app, str(tmp_path / "app/utopia.yaml"))
     assert [each.value for each in caught.value.findings] == wrong
+
+
+@pytest.mark.parametrize(
+    ("text", "needs"),
+    [
+        ("files: {/a: file}\ndata: /a/b", "a path of its own"),
+        ("files: {/a: file, /a/b: file}", "a path of its own"),
+        ("files: {/a: file}\nsecrets: {K: {file: /a/k}}", "a path of its own"),
+        ("files: {/a: {source: file, writable: true}}", "a folder"),
+        ("files: {/a: {source: file, without: [b]}}", "a folder"),
+        ("files: {/a: {source: folder, mode: 0555}}", "no `mode`"),
+    ],
+)
+def test_settings_that_do_not_fit_the_kind_of_the_source(tmp_path, text, needs):
+    (tmp_path / "folder").mkdir()
+    (tmp_path / "file").touch()
+    with pytest.raises(definition.DefinitionError) as caught:
+        deploy_files.attached(read(text), str(tmp_path / "utopia.yaml"))
+    assert [(each.key, each.needs) for each in caught.value.findings] == [("files./a", needs)]
