@@ -25,6 +25,7 @@ from utopia.init.compose.conversion import (
     shared_images,
     starting,
     storage,
+    written_folders,
 )
 from utopia.init.compose.conversion.draft import CHECK, REFUSED, Draft
 from utopia.init.compose.conversion.passwords import Passwords
@@ -90,6 +91,7 @@ def convert(
     drafts = one_time.fold(drafts)
     front.convert(drafts)
     storage.convert(drafts, original=original)
+    written_folders.convert(drafts, original=original)
     framework.convert(drafts, original=original, bamboo=bamboo)
     pages.convert(drafts, domain)
     mounts.check_sharing(drafts)

@@ -39,7 +39,8 @@ class Draft:
     """`key` is the service's name in Compose, and `name` that of the application. Its file goes into `folder`.
 
     `taken`: the keys that a step has handled. `copies`: new files, by their path from `folder`.
-    `kept`: the mounts that became `data`. `called`: the ports that other services name. `mounted`: texts of its files.
+    `kept`: the mounts that became `data`. `unkept`: the other writable folders. `mounted`: texts of its files.
+    `called`: the ports that other services name.
     """
 
     project: Project
@@ -55,7 +56,9 @@ class Draft:
     taken: set[str] = field(default_factory=set)
     copies: dict[str, bytes] = field(default_factory=dict)
     kept: list[Mount] = field(default_factory=list)
+    unkept: list[Mount] = field(default_factory=list)
     mounted: list[str] = field(default_factory=list)
+    file_bytes: int = 0  # of its single files
     uses: list[Draft] = field(default_factory=list)
     called: list[int] = field(default_factory=list)
     runs_once: bool = False

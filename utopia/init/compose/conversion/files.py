@@ -49,7 +49,14 @@ def is_near(path: Path, project: Project) -> bool:
     return is_beside and not any(part.startswith(".") for part in real.relative_to(home.parent).parts)
 
 
-def add(draft: Draft, key: str, path: Path, target: str, access: Json | None = None) -> None:
+def is_inside(path: Path, folder: Path) -> bool:
+    """Return whether a file in the folder may name the path, also if that is a link."""
+    return path.is_relative_to(folder) and path.resolve().is_relative_to(folder.resolve())
+
+
+def add(
+    draft: Draft, key: str, path: Path, target: str, access: Json | None = None, *, is_secret: bool = False
+) -> None:
     """Add a file of this machine. A path that exists only on the former server can have its file in the project."""
     if not os.path.lexists(path) and (namesake := _namesake(path, draft.project)):
         draft.note(CHECK, key, f"this machine has no {path}, so it gets the project's {draft.relative(namesake)}")
@@ -61,9 +68,12 @@ def add(draft: Draft, key: str, path: Path, target: str, access: Json | None = N
     else:
         content = reading_files.start(path, MOST_BYTES + 1)
         is_program = content.startswith(b"#!") and os.access(path, os.X_OK)
-        is_inside = path.is_relative_to(draft.folder) and path.resolve().is_relative_to(draft.folder.resolve())
         access = access or ({"mode": "0555"} if is_program else {})
-        _add_content(draft, key, content, target, access, source=draft.relative(path) if is_inside else "")
+        if is_secret:
+            _add_secret(draft, key, content, target, access)
+        else:
+            source = draft.relative(path) if is_inside(path, draft.folder) else ""
+            _add_content(draft, key, content, target, access, source=source)
 
 
 def _namesake(path: Path, project: Project) -> Path | None:
@@ -75,18 +85,26 @@ def _namesake(path: Path, project: Project) -> Path | None:
 
 
 def _add_content(draft: Draft, key: str, content: bytes, target: str, access: Json, *, source: str = "") -> None:
-    text, name = content.decode("latin-1"), PurePosixPath(target).name
-    draft.mounted.append(text)
-    if sum(map(len, draft.mounted)) > MOST_BYTES:
-        draft.note(REFUSED, key, f"`files` holds {MOST_BYTES // 1024} KiB; {INTO_THE_IMAGE}")
+    draft.file_bytes += len(content)
+    if draft.file_bytes > MOST_BYTES:
+        why = f"`files` holds {MOST_BYTES // 1024} KiB of single files"
+        draft.note(REFUSED, key, f"{why}; mount its folder instead, or {INTO_THE_IMAGE}")
     elif draft.passwords.is_secret("", content.decode(errors="replace")):
-        secret = _secret(draft, key, name, content, {"file": target, **access})
-        draft.note(CHECK, key, f"{name} seems to contain a password, so it is the secret {secret}")
+        _add_secret(draft, key, content, target, access)
     else:
+        draft.mounted.append(content.decode("latin-1"))
         if not source:
-            source = draft.add_copy(name, content)
+            source = draft.add_copy(PurePosixPath(target).name, content)
             draft.note(CHECK, key, f"from now on, edit the copy {source}")
         draft.settings.setdefault("files", {})[target] = {"source": source, **access} if access else source
+
+
+def _add_secret(draft: Draft, key: str, content: bytes, target: str, access: Json) -> None:
+    name = PurePosixPath(target).name
+    draft.mounted.append(content.decode("latin-1"))
+    secret = _secret(draft, key, name, content, {"file": target, **access})
+    what = f"{name} seems to contain a password, so it is the secret {secret}"
+    draft.note(CHECK, key, f"{what}; after a change, run `utopia secret set -a {draft.id} {secret} < FILE`")
 
 
 def _secret(draft: Draft, key: str, label: str, content: bytes, file: Json) -> str:

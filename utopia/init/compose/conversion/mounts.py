@@ -1,4 +1,4 @@
-"""Convert `volumes`. Each one is data, a few files, source code that the image has, or a part of the host."""
+"""Convert `volumes`. Each one is data, a part of `files`, source code that the image has, or a part of the host."""
 
 from __future__ import annotations
 
@@ -11,10 +11,11 @@ from itertools import combinations, islice, product
 from pathlib import Path, PurePosixPath
 
 from utopia.client.machine import build_context, detection
-from utopia.init.compose.conversion import files, images, limits
+from utopia.init.compose.conversion import files, images, limits, trees
 from utopia.init.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
 from utopia.init.compose.project import Mount
 from utopia.model.container_files import hidden
+from utopia.model.definition import trees as tree_limits
 from utopia.model.definition.files import MOST_BYTES
 from utopia.model.definition.settings.container import MOST_FILES
 
@@ -33,7 +34,9 @@ _PACKAGES = re.compile(r".*/(node_modules|vendor|\.?venv|bundle|site-packages|__
 
 def convert(draft: Draft) -> None:
     """Set `data`, and add to `files`."""
-    for mount in draft.take("volumes", {}).values():
+    for mount in sorted(
+        draft.take("volumes", {}).values(), key=lambda each: each.target.count("/")
+    ):  # outer ones first
         if mount.kind == "bind":
             _bound(draft, mount)
         elif mount.kind == "volume":
@@ -105,6 +108,16 @@ def is_served_by(draft: Draft, proxy: Draft) -> bool:
     pairs = product(draft.kept, proxy.kept)
     is_shared = any(left.source and right.source and _overlap(_place(left), _place(right)) for left, right in pairs)
     return is_shared and proxy.image.is_proxy and draft in proxy.named
+
+
+def is_code(name: str) -> bool:
+    """Return whether a file of this name is source code, or a part of a site."""
+    return bool(_CODE.fullmatch(name))
+
+
+def is_of_packages(path: str) -> bool:
+    """Return whether a folder usually holds installed packages or the results of a build."""
+    return bool(_PACKAGES.fullmatch(path))
 
 
 def _instead_of_sharing(draft: Draft, partner: Draft) -> str:
@@ -185,36 +198,65 @@ def _file(draft: Draft, mount: Mount) -> None:
 
 def _folder(draft: Draft, mount: Mount) -> None:
     source, key = Path(mount.source), _key(mount)
-    found = _content(source) if files.is_near(source, draft.project) else []
+    is_near = files.is_near(source, draft.project)
+    found = content(source) if is_near else []
     is_project = draft.project.folder.is_relative_to(source)
     is_data = not mount.read_only and bool(_DATA_PLACE.fullmatch(mount.target)) and not is_project
-    has_code = not is_data and any(_CODE.fullmatch(each.name) for each in found)
-    has_settings = not is_data and all(_SETTINGS.fullmatch(each.name) for each in found)
-    state = [] if mount.read_only else [each.name for each in found if _STATE.fullmatch(each.name)]
-    is_read = mount.read_only or (not state and not is_data and bool(_READ_PLACE.fullmatch(mount.target)))
-    fits = len(found) <= MOST_FILES and sum(each.stat().st_size for each in found) <= MOST_BYTES and not is_project
-    if found and (has_code or is_read) and _is_copied(draft, source, mount.target):
-        draft.note(LEFT_OUT, key, "it holds source code, which the Dockerfile copies into the image")
-        if state:
-            text = f"changes of {state[0]} are lost at a restart; move it to a folder in `data`"
-            draft.note(CHECK, key, text, is_about_sqlite=state[0].endswith((".db", ".sqlite", ".sqlite3")))
-    elif found and fits and not state and (is_read or has_code or has_settings):
-        for each in found:
-            files.add(draft, key, each, f"{mount.target}/{each.relative_to(source).as_posix()}")
-        if not (is_read or has_code):
-            draft.kept.append(mount)
-        if not is_read:
-            rest = "lost at a restart" if has_code else "kept in `data`"
-            draft.note(CHECK, key, f"its present files are read-only, in `files`; new ones are {rest}")
-    elif found and (is_read or (has_code and (is_project or "build" in draft.service))):
-        why = "the image lacks this folder, and `files` is for a few files"
-        draft.note(REFUSED, key, f"{why}; {_copying(draft, mount)}")
+    has_code = not is_data and any(is_code(each.name) for each in found)
+    has_state = not mount.read_only and any(_STATE.fullmatch(each.name) for each in found)
+    is_volume = mount.target in filter(detection.is_lasting, draft.image.volumes)
+    is_read = mount.read_only or (not (has_state or is_data or is_volume) and bool(_READ_PLACE.fullmatch(mount.target)))
+    if (found and (has_code or is_read)) or (is_near and mount.read_only and os.path.isdir(source)):  # noqa: PTH112
+        _deployed(draft, mount, found, has_code=has_code)
+        return
+    _keep(draft, mount)
+    if found and not (is_data or has_state) and all(_SETTINGS.fullmatch(each.name) for each in found) and _fit(found):
+        _each_file(draft, mount, found)
+        draft.note(CHECK, key, "what the program creates there is kept in `data`")
+    elif (found or mount.read_only or not is_near) and not draft.is_store:
+        where = shlex.quote(draft.relative(source) if found else mount.source)
+        line = f"tar -cC {where} . | utopia exec -a {draft.id} -- tar -xC {shlex.quote(mount.target)}"
+        draft.note(CHECK, key, f"it starts without your files; to bring them: {line}", is_danger=True)
+
+
+def _deployed(draft: Draft, mount: Mount, found: list[Path], *, has_code: bool) -> None:
+    """Convert a folder whose content each deployment brings."""
+    source, key = Path(mount.source), _key(mount)
+    inner = [each for each in draft.service["volumes"] if each.startswith(f"{mount.target}/")]
+    needs_image = "build" in draft.service and any(map(is_of_packages, inner))  # `files` would hide them
+    if _is_copied(draft, source, mount.target):
+        draft.note(LEFT_OUT, key, "the Dockerfile copies it into the image, except what .dockerignore names")
+    elif not needs_image and trees.add(draft, key, mount, has_code=has_code):
+        pass
+    elif _is_partly_copied(draft, source, mount.target):
+        draft.note(CHECK, key, "the image has only those of its files that the Dockerfile copies")
+    elif _fit(found) and not draft.project.folder.is_relative_to(source):
+        _each_file(draft, mount, found)
     else:
-        _keep(draft, mount)
-        if (found or mount.read_only or not files.is_near(source, draft.project)) and not draft.is_store:
-            where = shlex.quote(draft.relative(source) if found else mount.source)
-            line = f"tar -cC {where} . | utopia exec -a {draft.id} -- tar -xC {shlex.quote(mount.target)}"
-            draft.note(CHECK, key, f"it starts without your files; to bring them: {line}")
+        why = f"`files` takes a readable folder below this file, up to {tree_limits.MOST_BYTES >> 20} MiB"
+        if not (files.is_inside(source, draft.folder) or needs_image):
+            why += f"; run `utopia init --compose FILE` in {draft.relative(os.path.commonpath([source, draft.folder]))}"
+        why = "`files` would hide the packages of the image" if needs_image else why
+        draft.note(REFUSED, key, f"the image lacks this folder, and {why}. Or {_copying(draft, mount)}")
+        return
+    if not mount.read_only:
+        draft.unkept.append(mount)
+        if state := [each.name for each in found if each.parent == source and _STATE.fullmatch(each.name)]:
+            text = f"changes of {hidden.printable(state[0])} are lost at a restart; move it to a folder in `data`"
+            is_database = state[0].endswith((".db", ".sqlite", ".sqlite3"))
+            draft.note(CHECK, key, text, is_about_sqlite=is_database, is_danger=is_database)
+
+
+def _fit(found: list[Path]) -> bool:
+    return len(found) <= MOST_FILES and sum(each.stat().st_size for each in found) <= MOST_BYTES
+
+
+def _each_file(draft: Draft, mount: Mount, found: list[Path]) -> None:
+    for each in found:
+        files.add(draft, _key(mount), each, f"{mount.target}/{each.relative_to(mount.source).as_posix()}")
+    draft.note(
+        CHECK, _key(mount), "its present files are read-only, in `files`; a file that you add needs a line there"
+    )
 
 
 def _copying(draft: Draft, mount: Mount) -> str:
@@ -233,7 +275,7 @@ def _keep(draft: Draft, mount: Mount) -> None:
     draft.kept.append(mount)
 
 
-def _content(folder: Path) -> list[Path]:
+def content(folder: Path) -> list[Path]:
     """Return the first files below a folder, enough to see what it holds."""
     paths = (Path(root, name) for root, _, names in islice(os.walk(folder), 2000) for name in sorted(names))
     wanted = (each for each in paths if not re.match(r"\.(git|keep|DS_Store)", each.name) and ".git" not in each.parts)
@@ -241,14 +283,24 @@ def _content(folder: Path) -> list[Path]:
 
 
 def _is_copied(draft: Draft, source: Path, target: str) -> bool:
-    """Return whether the Dockerfile puts the file or folder, or code from it, at this place."""
+    """Return whether the Dockerfile puts the file or the whole folder at this place, and `files` does not hide it."""
     build = draft.service.get("build", {})
-    for origin, place in draft.image.copied:
-        if source.is_relative_to(origin) and str(PurePosixPath(place, *source.relative_to(origin).parts)) == target:
+    is_hidden = any(hidden.is_inside(target, each) for each in draft.settings.get("files", ()))
+    for origin, place in () if is_hidden else draft.image.copied:
+        is_beside = source == origin and source.is_file() and str(PurePosixPath(place, source.name)) == target
+        if is_beside or (
+            source.is_relative_to(origin) and str(PurePosixPath(place, *source.relative_to(origin).parts)) == target
+        ):
             context = Path(build["context"])
             name = source.relative_to(context).as_posix()
             return name == "." or not build_context.is_ignored(context, images.dockerfile(build), name)
-        is_code = os.path.isdir(origin) or _CODE.fullmatch(origin.name)  # noqa: PTH112 - never raises
-        if origin.is_relative_to(source) and is_code and f"{place}/".startswith(f"{target}/"):
-            return True
     return False
+
+
+def _is_partly_copied(draft: Draft, source: Path, target: str) -> bool:
+    """Return whether the Dockerfile puts code from the folder at this place."""
+    return any(
+        origin.is_relative_to(source) and hidden.is_inside(place, target)
+        for origin, place in draft.image.copied
+        if os.path.isdir(origin) or is_code(origin.name)  # noqa: PTH112 - never raises
+    )

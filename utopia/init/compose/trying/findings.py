@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from utopia.client.screen import layout
 from utopia.init import trial
-from utopia.init.compose.conversion import mounts
+from utopia.init.compose.conversion import mounts, trees
 from utopia.init.compose.conversion import seen as conversion_seen
 from utopia.init.compose.conversion.draft import CHECK, Draft
 from utopia.init.compose.trying.starting import Result, release_key
@@ -76,7 +76,7 @@ def add_notes(drafts: Sequence[Draft], result: Result) -> None:
 def _note_files(draft: Draft, observed: trial.Observed) -> None:
     data = mounts.folders(draft)
     paths = (written.File(each.path, only_at_start=True) for each in observed.written)
-    kept, image = [*data, *draft.settings.get("files", ())], mounts.layout(draft)
+    kept, image = [*data, *trees.read_only(draft)], mounts.layout(draft)
     lasting = written.folders(paths, kept, image)
     kept += [each for folder in lasting for each in folder.files]
     unclear = written.unclear((each.path for each in observed.written), kept, image)

@@ -6,11 +6,12 @@ import tempfile
 from collections.abc import Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
-from pathlib import Path
+from functools import partial
+from pathlib import Path, PurePosixPath
 
 from utopia.base import reading_files
 from utopia.base.errors import Exit, UtopiaError
-from utopia.client.machine import docker, recipe
+from utopia.client.machine import docker, recipe, trees
 from utopia.client.machine import images as engine
 from utopia.client.screen.output import Screen
 from utopia.init import trial as init_trial
@@ -20,6 +21,7 @@ from utopia.init.compose.conversion.draft import Draft
 from utopia.init.compose.trying import changes
 from utopia.model import definition
 from utopia.model.definition import Application, Build, files
+from utopia.model.definition.settings.container import File
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +85,16 @@ def _application(draft: Draft, drafts: Sequence[Draft]) -> Application:
         found = draft.copies.get(source) or reading_files.start(draft.folder / source, files.MOST_BYTES)
         return changes.in_file(source, found, changes.of(drafts))
 
-    app = files.attached(definition.read(converting.text(draft), draft.name, ""), draft.name, content)
+    app = definition.read(converting.text(draft), draft.name, "")
+    changed = {  # these cover the unchanged files of a folder
+        str(PurePosixPath(target) / PurePosixPath(each.file).relative_to(folder.source)): File(each.file)
+        for target, folder in app.files.items()
+        for each in changes.of(drafts)
+        if PurePosixPath(folder.source) in PurePosixPath(each.file).parents and (draft.folder / each.file).is_file()
+    }
+    changed = {target: file for target, file in changed.items() if target not in app.secrets.values()}
+    app = replace(app, files=changed | dict(app.files))
+    app = files.attached(app, draft.name, content, partial(trees.at, draft.folder.resolve()))
     return replace(app, command=app.release.command, release=None) if draft.runs_once and app.release else app
 
 

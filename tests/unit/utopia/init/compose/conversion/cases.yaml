@@ -61,7 +61,7 @@ folders:
       build: {context: ., target: one}
       volumes: [.:/app, ./app.py:/app/app.py, /app/node_modules, v:/v, ./notes:/notes, ./new:/new,
                 ./conf:/etc/a.d, /etc/localtime:/etc/localtime]
-  gives: {web: {data: [/v, /notes, /new, /state], files: {/etc/a.d/a.conf: conf/a.conf}}}
+  gives: {web: {data: [/v, /notes, /new, /state], files: {/etc/a.d: {source: conf, writable: true}}}}
   notes: [left out volumes /app, check volumes /notes]
 one-time-services:
   services:
@@ -109,7 +109,7 @@ refusals:
   volumes: {v: null}
   services:
     a: {image: a, volumes: [/var/run/docker.sock:/s, v:/v, ./a.db:/a.db, ../.private/key:/key], cap_add: [NET_ADMIN]}
-    b: {build: {args: {TOKEN: hunter2}}, volumes: [v:/v, .:/app], network_mode: host, ports: [1/udp]}
+    b: {build: {args: {TOKEN: hunter2}}, volumes: [v:/v, .:/app, /app/node_modules], network_mode: host, ports: [1/udp]}
   gives: {a: {}, b: {}}
   notes:
     - refused volumes /s

@@ -106,8 +106,9 @@ def test_a_server_that_django_ignores_keeps_nothing(web):
     assert (found.settings["data"], "SQLITE_DATABASE" in moves(found)[0]) == ("/data", True)
 
 
-def test_code_that_is_only_mounted_gets_the_line_that_copies_it(web):
-    assert "add `COPY . /code` to the end of its Dockerfile" in str(web(django(), volumes=[".:/code"]).notes)
+def test_code_that_would_hide_the_packages_gets_the_line_that_copies_it(web):
+    notes = web(django(), volumes=[".:/code", "/code/.venv"]).notes
+    assert "add `COPY . /code` to the end of its Dockerfile" in str(notes)
 
 
 @pytest.mark.parametrize("volumes", [[".:/app"], []])
