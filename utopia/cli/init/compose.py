@@ -16,14 +16,14 @@ from utopia.base.errors import Exit, UsageError, UtopiaError
 from utopia.cli.deploy.request import registry_of
 from utopia.client.console.environments import Environment
 from utopia.client.machine import images, secrets
-from utopia.client.screen import layout
+from utopia.client.screen import dangers, layout
 from utopia.client.screen.output import Screen
 from utopia.init import original_marathon, source
 from utopia.init.application import versions
 from utopia.init.compose import inspection, report
 from utopia.init.compose.conversion import converting
 from utopia.init.compose.conversion import images as recipes
-from utopia.init.compose.conversion.draft import REFUSED, Draft
+from utopia.init.compose.conversion.draft import REFUSED, Danger, Draft
 from utopia.init.compose.conversion.images import Image
 from utopia.init.compose.naming import likeness, memory, origin
 from utopia.init.compose.naming.choice import Evidence
@@ -191,7 +191,7 @@ def _file_name(draft: Draft, *, alone: bool) -> str:
 
 
 def _document(file: str, draft: Draft) -> dict[str, object]:
-    notes = [note._asdict() for note in draft.notes]
+    notes = [note._asdict() | {"danger": isinstance(note, Danger)} for note in draft.notes]
     return {"file": file, "service": draft.key, "app": draft.id, "secrets": list(draft.secrets), "notes": notes}
 
 
@@ -219,7 +219,8 @@ def _write(screen: Screen, folder: Path, files: Mapping[str, Draft]) -> None:
         old, new = secrets.read(draft.id), {name: value for name, value in draft.secrets.items() if value}
         new |= {name: old[name] for name in draft.generated if name in old}  # a new key would end all logins
         if changed := [name for name, value in new.items() if old.get(name, value) != value]:
-            screen.warn(f"this machine had other values for {', '.join(changed)} of {draft.id}; they are replaced")
+            text = f"this machine had other values for {', '.join(changed)} of {draft.id}; they are replaced"
+            screen.warn(dangers.marked(text))
         secrets.write(draft.id, old | new)
     for name, content in texts.items():
         (folder / name).parent.mkdir(exist_ok=True)

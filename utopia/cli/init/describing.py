@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import partial
+from itertools import filterfalse
 from pathlib import Path
 from typing import Any
 
@@ -16,7 +17,7 @@ from utopia.cli.shared import context
 from utopia.cli.shared import variables as shared_variables
 from utopia.client.console.environments import Environment
 from utopia.client.machine import recipe
-from utopia.client.screen import layout
+from utopia.client.screen import dangers
 from utopia.client.screen.output import Screen
 from utopia.init import original_marathon, source
 from utopia.init.application import as_written, conclusions, databases, file_stores, meant_folders, problems
@@ -50,10 +51,9 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
     app = _checked(args, needs.settings)
     source.keep_secrets(app.id, needs)
     build = recipe.of(folder, app.build or definition.Build())
-    for text in build.warnings():
+    of_build = list(build.warnings())
+    for text in filterfalse(dangers.is_marked, of_build):  # they may explain a build that fails
         screen.warn(text)
-    if has_recipe and not args.command:
-        _name_replaced_command(screen, commands.get("command", ""), build)
     if args.no_trial:
         attempt = Attempt(settings=needs.settings)
         attempt = replace(attempt, image=as_written.unbuilt(build)) if has_recipe else attempt
@@ -71,15 +71,14 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
     settings, notes = original_marathon.fit_container(found.settings) if is_original else (found.settings, [])
     facts = [*found.facts, *needs.facts, *attempt.facts, ("team", f"{team} ({reason})")]
     shown = [(key, text) for key, text in facts if key.partition(".")[0] in settings or key not in _MAY_BE_DROPPED]
-    screen.lines(layout.fact(key, text, indent=2, width=14) for key, text in shown)
-    for note in (
+    notes = [
+        *filter(dangers.is_marked, of_build),
+        *(_replaced_command(commands.get("command", ""), build) if has_recipe and not args.command else ()),
         *attempt.notes,
         *found.notes,
         *notes,
-        *file_stores.warnings(build),
-        *meant_folders.warnings(build, settings),
-    ):
-        screen.warn(note)
+        *map(dangers.marked, (*file_stores.warnings(build), *meant_folders.warnings(build, settings))),
+    ]
     own = replace(needs, settings=settings).variables - dict(args.config).keys()
     own |= frozenset(settings["config"])
     secret = {
@@ -97,6 +96,8 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
         shadowed={file: [name for name in each if name in own] for file, each in files.items()},
         secret=secret,
         reserved=reserved,
+        facts=shown,
+        notes=notes,
         unused=not files and (folder / ".env").is_file(),
     )
 
@@ -163,11 +164,11 @@ def _env_files(args: argparse.Namespace) -> tuple[dict[str, dict[str, str]], dic
     return {each: shared_variables.from_file(each, wanted=partial(is_wanted, each)) for each in reserved}, reserved
 
 
-def _name_replaced_command(screen: Screen, command: str, build: recipe.Recipe) -> None:
-    """Warn if the Procfile's command differs from the image's, which may also migrate or prepare files."""
+def _replaced_command(command: str, build: recipe.Recipe) -> Iterator[str]:
+    """Yield a danger if the Procfile's command differs from the image's, which may also migrate or prepare files."""
     own = image.of(build.text).command
     if command and own and own != image.of(f"CMD {command}").command:
-        screen.warn(
+        yield dangers.marked(
             f"`web` of the Procfile replaces the CMD of {build.dockerfile.name}, so that does not run. "
             "To use the CMD, delete `command` from utopia.yaml"
         )

@@ -5,13 +5,14 @@ from __future__ import annotations
 import argparse
 import hashlib
 import shlex
-from dataclasses import asdict
+from collections.abc import Iterable, Iterator
+from dataclasses import asdict, replace
 from pathlib import Path
 
 from utopia.base import editor_schema, reading_files
 from utopia.base.errors import Exit, UtopiaError
 from utopia.client.console.environments import Environment
-from utopia.client.screen import layout
+from utopia.client.screen import dangers, layout
 from utopia.client.screen.output import Screen
 from utopia.init import original_marathon, source
 from utopia.init.application.outcome import Open, Outcome
@@ -44,8 +45,7 @@ def finish(args: argparse.Namespace, screen: Screen, saved: Environment, outcome
     path.write_text(text, encoding="utf-8")
     if problem := editor_schema.refresh(editor_schema.OF_APPLICATIONS, path):
         screen.warn(problem)
-    _warn_of_secrets(args, screen, saved, path)
-    source.advise(screen, outcome.needs)
+    _report(screen, outcome, _written_secrets(args, screen, saved, path))
     screen.gap()
     count = len(text.splitlines())
     screen.line(f"Created {path} ({count} line{'' if count == 1 else 's'}).")
@@ -75,6 +75,19 @@ def finish(args: argparse.Namespace, screen: Screen, saved: Environment, outcome
     return Exit.OK
 
 
+def _report(screen: Screen, outcome: Outcome, more: Iterable[str]) -> None:
+    """Print the dangers, the settings with their reasons, the other notes, and the lines to paste."""
+    unpasted = (each.danger for each in outcome.needs.changes if each.danger)
+    notes = dict.fromkeys((*more, *unpasted, *outcome.notes, *outcome.needs.notes))
+    if first := list(filter(dangers.is_marked, notes)):
+        screen.gap()
+        for text in first:
+            screen.warn(text)
+        screen.remark("")
+    screen.lines(layout.fact(key, text, indent=2, width=14) for key, text in outcome.facts)
+    source.advise(screen, replace(outcome.needs, notes=tuple(each for each in notes if each not in first)))
+
+
 def _document(problem: Open) -> dict[str, object]:
     return {"what": problem.what, "lines": list(problem.lines), "cause": problem.cause, "next": list(problem.steps)}
 
@@ -101,13 +114,13 @@ def _steps(saved: Environment, outcome: Outcome) -> list[str]:
     return [*first, *(f"{words:{width}}    {what}" for words, what in steps.items())]
 
 
-def _warn_of_secrets(args: argparse.Namespace, screen: Screen, saved: Environment, path: Path) -> None:
+def _written_secrets(args: argparse.Namespace, screen: Screen, saved: Environment, path: Path) -> Iterator[str]:
     exposed = [name for name, value in args.config if looks_secret(name, value)]
     advice = "list it under `secrets`, and run `utopia secret set {}`"
     if exposed and original_marathon.is_used(screen, saved):
         advice = "and run `utopia config set {}=VALUE`. The original Marathon has no secrets, so your team can read it"
     for name in exposed:
-        screen.warn(
+        yield dangers.marked(
             f"{name} looks like a secret, and {path} has its value. Before you commit the file, "
             f"remove it from `config`, {advice.format(name)}"
         )

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from utopia.client.machine import detection
+from utopia.client.screen import dangers
 from utopia.init.application import as_written
 from utopia.init.application.outcome import Attempt
 from utopia.init.trial import RELEASE, Observed
@@ -68,8 +69,10 @@ def of(
     for each in attempt.trial.observed if attempt.trial else ():
         if main and each.process != MAIN and main.port in each.ports:
             found.notes.append(
-                f"{each.process} listens on port {main.port}, so it may run the server instead of its command. "
-                "If the image's ENTRYPOINT starts the server, give it `entrypoint: []`"
+                dangers.marked(
+                    f"{each.process} listens on port {main.port}, so it may run the server instead of its command. "
+                    "If the image's ENTRYPOINT starts the server, give it `entrypoint: []`"
+                )
             )
     if edge and found.settings.get("port") and not found.settings.get("private"):
         found.settings["edge"] = edge
@@ -82,8 +85,10 @@ def _written_check(found: Conclusions, attempt: Attempt, *, lacks_tables: bool) 
     if check and main and not main.check and (lacks_tables or as_written.cannot_pass(attempt)):
         when = "the tables exist" if lacks_tables else "it works"
         found.notes.append(
-            "the image's HEALTHCHECK is NOT used, because it never passed in the trial. "
-            f"When {when}, write `health: {{command: {json.dumps(check['command'])}}}`"
+            dangers.marked(
+                "the image's HEALTHCHECK is NOT used, because it never passed in the trial. "
+                f"When {when}, write `health: {{command: {json.dumps(check['command'])}}}`"
+            )
         )
         return {}
     if fact := as_written.fact(attempt.image):
@@ -157,7 +162,7 @@ def _data(found: Conclusions, attempt: Attempt, folders: list[str], volumes: lis
         shared = (
             f"the VOLUME {volume} is not in `data`, because several processes cannot share it: a restart empties it"
         )
-        found.notes.append(shared if has_workers else detection.loss(volume, folders))
+        found.notes.append(dangers.marked(shared) if has_workers else detection.loss(volume, folders))
     observed = attempt.trial.observed if attempt.trial else ()
     paths = [each.path for process in observed for each in process.written]
     lasting = written.folders((written.File(each, only_at_start=True) for each in paths), folders, attempt.layout)
@@ -165,13 +170,16 @@ def _data(found: Conclusions, attempt: Attempt, folders: list[str], volumes: lis
     for folder in lasting[:_SHOWN_FOLDERS]:
         if not (folder.can_be_data and not attempt.is_unchanged and keep(folder.path, f"it wrote {folder.what}")):
             advice = "use `databases` or a file service" if has_workers else folder.advice(folders)
-            found.notes.append(f"{before}each restart DELETES {folder.what}, which the trial saw; {advice}")
+            found.notes.append(
+                dangers.marked(f"{before}each restart DELETES {folder.what}, which the trial saw; {advice}")
+            )
     named = [*folders, *(each for folder in lasting for each in folder.files)]
     if unknown := written.unclear(paths, named, attempt.layout):
         listed = "; ".join(each.what for each in unknown[:_SHOWN_FOLDERS])
         advice = "use `databases`" if has_workers else unknown[0].advice(folders)
-        found.notes.append(f"it wrote {listed}. Each restart deletes them; if they matter, {advice}")
-    found.notes += filter(None, (hidden.warning(each, attempt.layout) for each in folders if attempt.layout))
+        found.notes.append(dangers.marked(f"it wrote {listed}. Each restart deletes them; if they matter, {advice}"))
+    hiding = (hidden.warning(each, attempt.layout) for each in folders if attempt.layout)
+    found.notes += map(dangers.marked, filter(None, hiding))
     found.settings["data"] = folders if folders[1:] else "".join(folders)
 
 

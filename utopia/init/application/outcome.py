@@ -67,3 +67,5 @@ class Outcome:
     secret: dict[str, list[str]] = field(default_factory=dict)
     reserved: dict[str, list[str]] = field(default_factory=dict)
     unused: bool = False
+    facts: Sequence[tuple[str, str]] = ()  # each key with its value and reason
+    notes: Sequence[str] = ()  # besides those of `needs`

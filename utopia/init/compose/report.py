@@ -5,23 +5,43 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 
-from utopia.client.screen import layout
+from utopia.client.screen import dangers, layout
 from utopia.init.compose.conversion import health, limits
-from utopia.init.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
+from utopia.init.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Danger, Draft, Note
 from utopia.init.compose.project import Project
 from utopia.model import names
 
 
 def lines(project: Project, files: Mapping[str, Draft]) -> Iterator[str]:
-    """Yield a part for each file, and then what concerns all of them."""
+    """Yield the dangers, a part for each file, and then what concerns several. Each note appears once."""
+    concerned: dict[Note, list[str]] = {}
+    first: dict[Note, None] = {}
+    for draft in files.values():
+        unpasted = (Danger(CHECK, "build", each.danger) for each in draft.changes if each.danger)
+        for note in dict.fromkeys((*draft.notes, *unpasted)):
+            concerned.setdefault(note, []).append(draft.key)
+            first |= {note: None} if isinstance(note, Danger) else {}
+    for note in first:
+        yield dangers.line(f"{', '.join(concerned.pop(note))}: {note.key}: {note.reason}")
+    yield from [""] * bool(first)
+    groups: dict[tuple[str, ...], list[Note]] = {}
+    for note, keys in concerned.items():
+        groups.setdefault(tuple(keys), []).append(note)
     for file, draft in files.items():
         yield f"{file}{f' ({draft.id})' if draft.prefix else ''}: {', '.join(_summary(draft))}"
-        for note in sorted(draft.notes, key=lambda each: (REFUSED, CHECK, LEFT_OUT).index(each.kind)):
-            yield layout.fact(note.kind, f"{note.key}: {note.reason}", indent=2, width=12)
-        yield ""
+        yield from _notes(groups.pop((draft.key,), []))
+    for group, notes in groups.items():
+        yield f"For each of {', '.join(group)}:"
+        yield from _notes(notes)
     for key, profiles in project.inactive.items():
         yield f"The service {key} is left out: it needs --profile {shlex.quote(profiles[0])}."
     yield from _advice(list(files.values()))
+
+
+def _notes(notes: Sequence[Note]) -> Iterator[str]:
+    for note in sorted(notes, key=lambda each: (REFUSED, CHECK, LEFT_OUT).index(each.kind)):
+        yield layout.fact(note.kind, f"{note.key}: {note.reason}", indent=2, width=12)
+    yield ""
 
 
 def _summary(draft: Draft) -> Iterator[str]:

@@ -33,7 +33,7 @@ def add(code: Code, proposal: Proposal) -> None:
     code.forget_reads(settings.is_unused)
     lines = _hosts(settings, proposal)
     if line := code.first(r"\bAllowedHostsOriginValidator\("):
-        proposal.note(f"with `*` in ALLOWED_HOSTS, {line} lets any site open WebSockets; use OriginValidator there")
+        proposal.danger(f"with `*` in ALLOWED_HOSTS, {line} lets any site open WebSockets; use OriginValidator there")
     if (not is_told or "corn" not in code.start) and not settings.has("SECURE_PROXY_SSL_HEADER"):
         lines.append('SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")')  # our router replaces it
     if settings.has("USE_X_FORWARDED_HOST"):

@@ -27,7 +27,7 @@ def add(code: Code, proposal: Proposal) -> None:
         return
     proposal.skip_entrypoint()
     if proposal.settings.get("command") and code.image.entrypoint.endswith(".sh"):
-        proposal.note(
+        proposal.danger(
             f"`command` may have no effect, because the image's ENTRYPOINT {code.image.entrypoint} gets it as "
             "arguments; delete `command`, or add `entrypoint: []` to run it instead"
         )

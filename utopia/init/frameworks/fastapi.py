@@ -26,4 +26,4 @@ def _allow_hosts(code: Code, proposal: Proposal, line: Line) -> None:
     if name and not proposal.is_given(name):
         proposal.config(name, '["*"]', "the edge passes on only the host names of `routes`", over_image=True)
     else:
-        proposal.note(f"{line} limits the host names; allow those of `routes`, or every request gets 400")
+        proposal.danger(f"{line} limits the host names; allow those of `routes`, or every request gets 400")

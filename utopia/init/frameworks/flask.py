@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 
+from utopia.client.screen import dangers
 from utopia.init.dockerfiles.project import search
 from utopia.init.frameworks import edits, migrations, python_servers, tables
 from utopia.init.frameworks.code import Code, Line
@@ -41,9 +42,9 @@ def _without_debugger(code: Code, proposal: Proposal) -> None:
     """The development server's debugger shows the code, and offers a shell."""
     proposal.config("FLASK_DEBUG", "0", "no debugger", over_image=True)
     if "--debug" in code.start:
-        proposal.note("the command has --debug, which shows visitors Flask's debugger; remove it")
+        proposal.danger("the command has --debug, which shows visitors Flask's debugger; remove it")
     for line in code.lines(r"\.run\(.*\bdebug *= *(True)") if "flask run" not in code.start else ():
-        edits.replace(proposal, line, line.match.span(1), "False", "or visitors get Flask's debugger")
+        edits.replace(proposal, line, line.match.span(1), "False", dangers.marked("or visitors get Flask's debugger"))
 
 
 def _create_tables(code: Code, proposal: Proposal, created: Line) -> None:

@@ -68,7 +68,7 @@ def add_uploads(code: Code, proposal: Proposal) -> None:
     if names and not usable and proposal.data(DATA, WHAT):
         proposal.config(names[0], DATA, WHAT)
     elif not usable and not (code.first(_ELSEWHERE) or re.search(_ELSEWHERE, " ".join(code.packages))):
-        proposal.note(
+        proposal.danger(
             f"{receives} receives files; if it saves them, name their folder in `data`, or each restart DELETES them"
         )
 

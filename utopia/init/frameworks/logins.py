@@ -35,7 +35,7 @@ def add(code: Code, proposal: Proposal) -> None:
     """Warn of each password that gets no value."""
     for each in defaults(code):
         if not (proposal.has(each.name) or proposal.is_passed(each.name)):
-            proposal.note(f"{risk(each)}; add it to `secrets`, and run `utopia secret set {each.name}`")
+            proposal.danger(f"{risk(each)}; add it to `secrets`, and run `utopia secret set {each.name}`")
 
 
 def _later_default(code: Code, read: Read) -> str:

@@ -44,7 +44,7 @@ def add(code: Code, proposal: Proposal) -> None:
         if not (is_settled or "management/commands/" in line.file or tables.is_script(code, line.file)):
             lines.append(str(line))
     if lines:
-        proposal.note(
+        proposal.danger(
             f"the code writes files at {names.some(lines)}; each restart DELETES those outside `data`. "
             "If they matter, let it write to a folder of its own, and name that in `data`"
         )

@@ -8,6 +8,7 @@ from collections.abc import Collection, Mapping
 from itertools import chain
 from typing import Any
 
+from utopia.client.screen import dangers
 from utopia.init.frameworks.result import Change, Needs
 from utopia.model import variables
 from utopia.model.container_files.hidden import is_inside, printable
@@ -187,9 +188,13 @@ class Proposal:
         if settled_by:
             self._settled_by[self._notes[-1]] = settled_by
 
+    def danger(self, text: str) -> None:
+        """Name a loss of data, an unguarded way in, or a setting that breaks the application. Reports start with it."""
+        self._notes.append(dangers.marked(printable(text, 600)))
+
     def loss(self, what: str) -> None:
         """Name files that a restart certainly deletes, with advice."""
-        self.note(f"each restart DELETES {what}")
+        self.danger(f"each restart DELETES {what}")
         self.losses.append(self._notes[-1])
 
     def result(self) -> Needs:

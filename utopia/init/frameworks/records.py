@@ -5,6 +5,7 @@ from __future__ import annotations
 import posixpath
 import re
 
+from utopia.client.screen import dangers
 from utopia.init.frameworks import edits, folders, tables
 from utopia.init.frameworks.code import Code, Line
 from utopia.init.frameworks.proposal import Proposal
@@ -85,4 +86,4 @@ def _link(code: Code, proposal: Proposal, path: str) -> None:
     elif proposal.data(folder, _WHAT):
         moved = f"{folder}/{posixpath.basename(path)}"
         line = f"RUN mkdir -p {folder} && (test ! -e {path} || mv {path} {moved}) && ln -s {moved} {path}"
-        edits._in_dockerfile(code, proposal, line, f"or each restart DELETES {path}")
+        edits._in_dockerfile(code, proposal, line, dangers.marked(f"or each restart DELETES {path}"))

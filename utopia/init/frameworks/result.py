@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from utopia.client.screen import dangers
+
 
 @dataclass(frozen=True, slots=True)
 class Change:
@@ -28,6 +30,12 @@ class Change:
             return f"Run this, {self.why}:"
         place = f"Replace line {self.line} of" if self.replaces else f"Insert before line {self.line} of"
         return f"{place if self.line else 'Add to the end of'} {self.file}, {self.why}:"
+
+    @property
+    def danger(self) -> str:
+        """Return the line for the start of a report, if `why` is a danger. The lines to paste come at its end."""
+        text = f"make the change of {self.file or 'your project'} that is printed below, {self.why}"
+        return dangers.marked(text) if dangers.is_marked(self.why) else ""
 
 
 @dataclass(frozen=True, slots=True)

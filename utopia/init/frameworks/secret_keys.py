@@ -47,12 +47,12 @@ def name_defaults(code: Code, proposal: Proposal) -> None:
     """Name the keys that would keep the value in the code. For Compose, no key is generated."""
     for each in code.reads:
         if each.default and is_own(code, each.name) and not proposal.has(each.name):
-            proposal.note(
+            proposal.danger(
                 f"{each.name} keeps its default of {each.file}:{each.line}, so its readers can forge logins; "
                 f"add it to `secrets`, and run `openssl rand -hex 32 | utopia secret set {each.name}`"
             )
     if not any(is_own(code, each.name) for each in code.reads) and (line := code.first(_FIXED)):
-        proposal.note(
+        proposal.danger(
             f"{line} has a fixed secret key, so its readers can forge logins; let it read the variable SECRET_KEY, "
             "add that to `secrets`, and run `openssl rand -hex 32 | utopia secret set SECRET_KEY`"
         )

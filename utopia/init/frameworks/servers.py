@@ -111,7 +111,9 @@ def add_sql(code: Code, proposal: Proposal) -> bool:
     if engine == "postgres" and (line := code.first(r"rejectUnauthorized|ssl[\"']?: *(true|\{)|sslmode=require")):
         _without_tls(code, proposal, line)
     if line := code.first(r"""(sqlite3\.(connect|Database)|new Database)\((?!["']:memory:)"""):
-        proposal.note(f"{line} also opens SQLite; if that runs here, each restart DELETES its file. Keep it in `data`")
+        proposal.danger(
+            f"{line} also opens SQLite; if that runs here, each restart DELETES its file. Keep it in `data`"
+        )
     return True
 
 

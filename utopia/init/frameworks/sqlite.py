@@ -5,6 +5,7 @@ from __future__ import annotations
 import posixpath
 import re
 
+from utopia.client.screen import dangers
 from utopia.init.frameworks import edits, folders, servers
 from utopia.init.frameworks.code import Code, Line
 from utopia.init.frameworks.proposal import DATA, Proposal
@@ -46,7 +47,7 @@ def add(code: Code, proposal: Proposal) -> bool:
         _by_literal(code, proposal, line, span, f"{_VARIABLE}_{number + 1}" if number else _VARIABLE)
     if not lines and not code.first(":memory:"):
         proposal.loses_sqlite = True
-        proposal.note(
+        proposal.danger(
             f"found SQLite, but not its file, which each restart DELETES; keep it in {DATA}, with `data: {DATA}`"
         )
     return bool(lines)
@@ -135,7 +136,7 @@ def _by_literal(code: Code, proposal: Proposal, line: Line, span: tuple[int, int
             value = f'env("{name}")'
         else:
             value = edits.lookup(code, proposal, line.file, name, expression)
-        edits.replace(proposal, line, span, value, "or each restart DELETES the database")
+        edits.replace(proposal, line, span, value, dangers.marked("or each restart DELETES the database"))
 
 
 def _has_instance_folder(code: Code, url: str) -> bool:

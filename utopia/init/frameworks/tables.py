@@ -9,6 +9,7 @@ import posixpath
 import re
 import shlex
 
+from utopia.client.screen import dangers
 from utopia.init.dockerfiles.project import search
 from utopia.init.frameworks import edits
 from utopia.init.frameworks.code import Code
@@ -58,9 +59,11 @@ def keep_rows(code: Code, proposal: Proposal) -> None:
     """Stop a server from emptying its database whenever it starts. Name a database in memory."""
     for line in code.lines(r"\.sync\(\{ *force: *(true) *\}\)"):
         if not is_script(code, line.file) and "seed" not in line.file:
-            edits.replace(proposal, line, line.match.span(1), "false", "or each restart DELETES all rows")
+            edits.replace(
+                proposal, line, line.match.span(1), "false", dangers.marked("or each restart DELETES all rows")
+            )
     if opened := code.first(r"""(connect|Database|Sequelize|Open)\([^)]*:memory:["'] *[,)]"""):
-        proposal.note(f"{opened} has its database in memory, so each restart DELETES it; use a file in `data`")
+        proposal.danger(f"{opened} has its database in memory, so each restart DELETES it; use a file in `data`")
 
 
 def _below_main(code: Code) -> str:

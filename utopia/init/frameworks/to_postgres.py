@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from utopia.client.screen import dangers
 from utopia.init.frameworks import edits, migrations, servers
 from utopia.init.frameworks.code import Code
 from utopia.init.frameworks.django_settings import Settings
@@ -11,7 +12,7 @@ from utopia.init.frameworks.proposal import Proposal
 from utopia.init.frameworks.result import Change
 
 _URL = "DATABASE_URL"
-_WHY = "or the services do not share their database, and each restart DELETES it"
+_WHY = dangers.marked("or the services do not share their database, and each restart DELETES it")
 _FACT = "applications cannot share SQLite"
 _ONLY_SQLITE = r"sqlite3?\.connect\(|\bPRAGMA\b|dialects\.sqlite"
 _THREADS = r"""\{\s*["']check_same_thread["']: *False\s*\}(?! if )"""

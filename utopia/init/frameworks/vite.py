@@ -13,7 +13,7 @@ def add(code: Code, proposal: Proposal) -> None:
     if not code.is_site and not re.search(r"\bvite\b", code.start):
         return
     if re.search(r"(?m)\bvite( (preview|dev|serve|-.*))?\s*$", code.start):
-        proposal.note(
+        proposal.danger(
             "the command starts Vite's development server, which rejects unknown host names; "
             "delete the Dockerfile and utopia.yaml, and run `utopia init` again"
         )

@@ -111,7 +111,9 @@ def _name_hosts(draft: Draft, addresses: dict[str, list[int]], words: set[str]) 
         else:
             draft.note(LEFT_OUT, "extra_hosts", f"no setting names {name}, and it will not resolve")
     if "host.docker.internal" in addresses.keys() - extra:
-        draft.note(CHECK, "environment", "host.docker.internal will not resolve; use a name from your DNS")
+        draft.note(
+            CHECK, "environment", "host.docker.internal will not resolve; use a name from your DNS", is_danger=True
+        )
 
 
 def _networks(draft: Draft) -> None:
@@ -124,7 +126,12 @@ def _networks(draft: Draft) -> None:
         elif network.get("external"):
             draft.note(CHECK, f"networks.{name}", "it is external; add the applications that it calls there to `uses`")
         elif network.get("internal"):
-            draft.note(CHECK, f"networks.{name}", "`internal` has no effect: the container can connect to the outside")
+            draft.note(
+                CHECK,
+                f"networks.{name}",
+                "`internal` has no effect: the container can connect to the outside",
+                is_danger=True,
+            )
         else:
             draft.note(LEFT_OUT, "networks", "`uses` lists the services of its networks")
 
@@ -151,11 +158,14 @@ def _check_proxy(draft: Draft, text: str) -> None:
     if found := _NAME_SERVER.search(text):
         cause = "names of services are only in /etc/hosts, and there is no name server at 127.0.0.11"
         advice = "write each name without a variable or a resolver, as in `proxy_pass http://api:8000`"
-        draft.note(CHECK, found[found.lastindex or 0], f"{cause}; {advice}")
+        draft.note(CHECK, found[found.lastindex or 0], f"{cause}; {advice}", is_danger=True)
     if _OWN_SCHEME.search(text):
         cause = "the edges end HTTPS, so the proxy would report http, and logins may fail"
         draft.note(
-            CHECK, "X-Forwarded-Proto", f"{cause}; in its line, replace `$scheme` with `$http_x_forwarded_proto`"
+            CHECK,
+            "X-Forwarded-Proto",
+            f"{cause}; in its line, replace `$scheme` with `$http_x_forwarded_proto`",
+            is_danger=True,
         )
 
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from utopia.client.screen import dangers
 from utopia.init.compose.conversion.images import Image
 from utopia.init.compose.conversion.passwords import Passwords, commands
 from utopia.init.compose.conversion.seen import Seen
@@ -115,7 +116,8 @@ class Draft:
 
     def note(self, kind: str, key: str, reason: str, *, is_about_sqlite: bool = False, is_danger: bool = False) -> None:
         """Add a line to the report. The report starts with the dangers."""
-        note = (Danger if is_danger else Note)(kind, self.passwords.hidden(key), self.passwords.hidden(reason))
+        kind_of_note = Danger if is_danger or dangers.is_marked(reason) else Note
+        note = kind_of_note(kind, self.passwords.hidden(key), self.passwords.hidden(reason))
         if note not in self.notes:
             self.notes.append(note)
         if is_about_sqlite:

@@ -52,7 +52,9 @@ def _note_migrations(draft: Draft, *, original: bool) -> None:
     found = needs.of(Project(Path(build["context"]), command), images.text(build), given)
     if not (original or draft.loses_sqlite) and (release := found.settings.get("release")):
         line = f"release: {json.dumps(release)}"
-        draft.note(CHECK, "release", f"no start runs its migrations, so it may lack its tables; add `{line}`")
+        draft.note(
+            CHECK, "release", f"no start runs its migrations, so it may lack its tables; add `{line}`", is_danger=True
+        )
         draft.additions.append(Change("", "so that its database gets its tables", (line,)))
         draft.suggested["release"] = release
 
@@ -65,7 +67,10 @@ def _note_logins(draft: Draft, project: Project) -> None:
             listing = "move it from `config`" if each.name in draft.settings["config"] else "add it"
             first = "" if each.name in draft.secrets else f"{listing} to `secrets`, and "
             draft.note(
-                CHECK, "secrets", f"{logins.risk(each)}; {first}run `utopia secret set {each.name} -a {draft.id}`"
+                CHECK,
+                "secrets",
+                f"{logins.risk(each)}; {first}run `utopia secret set {each.name} -a {draft.id}`",
+                is_danger=True,
             )
 
 
@@ -77,7 +82,7 @@ def _debug(draft: Draft, project: Project) -> None:
     settings = storage.django_settings(draft, code)
     shown = "everyone sees Django's debugging pages"
     if settings.text("DEBUG") == "True":
-        draft.note(CHECK, "build", f"{shown} until you paste the lines for {settings.file}")
+        draft.note(CHECK, "build", f"{shown} until you paste the lines for {settings.file}", is_danger=True)
     for name, off in django.debug_switch(code, settings, config).items():
         if not off and _OFF.fullmatch(config.get(name, "")):
             config[name] = ""
@@ -85,7 +90,7 @@ def _debug(draft: Draft, project: Project) -> None:
         elif name not in draft.secrets:
             advice = f"to stop that, write `{name}: {json.dumps(off)}` in `config`"
             files = "Django itself then serves no static files or uploads, so paste any lines below first"
-            draft.note(CHECK, f"environment.{name}", f"{shown}; {advice}. {files}")
+            draft.note(CHECK, f"environment.{name}", f"{shown}; {advice}. {files}", is_danger=True)
 
 
 def _convert(draft: Draft, fronts: Sequence[Draft], *, original: bool, bamboo: bool) -> Sequence[str]:

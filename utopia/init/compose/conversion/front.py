@@ -62,7 +62,12 @@ def _hand_over(proxy: Draft, config: Config, app: Draft) -> None:
         app.changes += [] if serving.is_pasted(app, change) else [change]
     elif folders:
         listed = ", ".join(f"{url}/ from {folder}" for url, folder in folders.items())
-        app.note(CHECK, "volumes", f"{proxy.key} cannot read its files; let it serve {listed}, or these get a 404")
+        app.note(
+            CHECK,
+            "volumes",
+            f"{proxy.key} cannot read its files; let it serve {listed}, or these get a 404",
+            is_danger=True,
+        )
 
 
 def _passing(directive: str, address: str, *, has_variables: bool) -> str:

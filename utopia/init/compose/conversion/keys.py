@@ -27,7 +27,12 @@ def generate(drafts: Sequence[Draft]) -> None:
                 draft.add_secret(read.name, made.setdefault(read.default, token_hex(32).encode()))
                 draft.generated.append(read.name)
                 text = f"{read.name} gets a random value in place of its default in {read.file}:{read.line}"
-                draft.note(CHECK, "secrets", f"{text}; data that was encrypted with the default needs the old one")
+                draft.note(
+                    CHECK,
+                    "secrets",
+                    f"{text}; data that was encrypted with the default needs the old one",
+                    is_danger=True,
+                )
 
 
 def mark(drafts: Sequence[Draft]) -> None:

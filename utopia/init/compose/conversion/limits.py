@@ -33,7 +33,9 @@ def convert(draft: Draft) -> None:
     need, source = max(needs, default=(0, ""))
     memory = draft.settings["memory"] = max(math.ceil((limit or max(guess, 2 * need)) / _MIB), 8)
     if limit and need >= limit:
-        draft.note(CHECK, "memory", f"{source} {need // _MIB} MiB, but your limit kills it at {memory} MiB")
+        draft.note(
+            CHECK, "memory", f"{source} {need // _MIB} MiB, but your limit kills it at {memory} MiB", is_danger=True
+        )
     elif not limit and 2 * need > guess:
         draft.note(CHECK, "memory", f"{source} {need // _MIB} MiB, so the limit is {memory} MiB")
 

@@ -54,7 +54,10 @@ def ask(draft: Draft) -> None:
             draft.note(CHECK, "restart", "it seems to end by itself. If it keeps running, it needs `restart: always`")
     elif seen and seen.status == 0:
         draft.note(
-            CHECK, "restart", f"it ended with status 0 in the trial; here it would always restart. {_AS_RELEASE}"
+            CHECK,
+            "restart",
+            f"it ended with status 0 in the trial; here it would always restart. {_AS_RELEASE}",
+            is_danger=True,
         )
     elif not (settings["port"] or _restart(draft.service) in _ALWAYS):  # it may work for longer than a trial waits
         draft.note(CHECK, "restart", f"does it end by itself? Here it would always restart. {_AS_RELEASE}")

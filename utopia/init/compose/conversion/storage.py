@@ -10,6 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from utopia.base.errors import UtopiaError
+from utopia.client.screen import dangers
 from utopia.init.compose.conversion import images, limits, mounts, shared_sqlite
 from utopia.init.compose.conversion.draft import CHECK, Draft
 from utopia.init.compose.reading import values
@@ -81,7 +82,12 @@ def _convert(draft: Draft, code: Code, drafts: Sequence[Draft], *, original: boo
     facts = [text for key, text in found.facts if key == "data"]
     if facts and limits.instances(draft) > 1:
         listed = "; ".join(text.partition(";")[0] + ")" for text in facts)
-        draft.note(CHECK, "data", f"each restart DELETES its files, as several instances can have no `data`: {listed}")
+        draft.note(
+            CHECK,
+            "data",
+            f"each restart DELETES its files, as several instances can have no `data`: {listed}",
+            is_danger=True,
+        )
         draft.loses_sqlite = proposal.adds_sqlite
         return
     draft.loses_sqlite = proposal.loses_sqlite
@@ -91,7 +97,12 @@ def _convert(draft: Draft, code: Code, drafts: Sequence[Draft], *, original: boo
         draft.note(CHECK, key, f"added: {text}")
     if facts and sharing:
         text = f"unlike in Compose, {names.some(sharing)} cannot see these files, and writes there never arrive here"
-        draft.note(CHECK, "data", f"{text}. To share them, use a database server, or start the programs in one service")
+        draft.note(
+            CHECK,
+            "data",
+            f"{text}. To share them, use a database server, or start the programs in one service",
+            is_danger=True,
+        )
     for text in found.notes:
         draft.note(CHECK, "data", text)
     draft.changes += _placed(draft, code, found.changes)
@@ -134,7 +145,7 @@ def _uploads_of_django(code: Code, settings: Settings, proposal: Proposal, kept:
     if path and (proposal.keeps(path) or folders.can_be_data(code, path)):
         proposal.data(path.rstrip("/"), folders.WHAT)
     elif kept and not (path or is_moved):  # a volume is probably meant for them
-        proposal.note(f"each restart DELETES uploads, unless MEDIA_ROOT is in {' or '.join(kept)}; check that")
+        proposal.danger(f"each restart DELETES uploads, unless MEDIA_ROOT is in {' or '.join(kept)}; check that")
     elif proposal.data(DATA, folders.WHAT):
         proposal.config(_MEDIA_VARIABLE, f"{DATA}/media", folders.WHAT)
         lines = (f'if "{_MEDIA_VARIABLE}" in os.environ:', f'    MEDIA_ROOT = os.environ["{_MEDIA_VARIABLE}"]')
@@ -146,7 +157,7 @@ def _append(code: Code, settings: Settings, proposal: Proposal, what: str, lines
     text = code.files[settings.file]
     if lines[-1].rpartition(" = ")[2] not in text:
         start = () if re.search(r"(?m)^import (\w+, *)*os\b(?! as)", text) else ("", "import os  # noqa: E402,F811")
-        proposal.change(Change(settings.file, f"or each restart DELETES {what}", (*start, "", *lines)))
+        proposal.change(Change(settings.file, dangers.marked(f"or each restart DELETES {what}"), (*start, "", *lines)))
 
 
 def _name_others(draft: Draft, code: Code, other: Proposal) -> None:
@@ -161,7 +172,9 @@ def _name_others(draft: Draft, code: Code, other: Proposal) -> None:
         listed = ", ".join(text.partition(";")[0] + ")" for _, text in found.facts)
         data = found.settings["data"]
         line = f"data: [{data if isinstance(data, str) else ', '.join(data)}]"
-        draft.note(CHECK, "data", f"each restart DELETES {listed}; if it saves files there, write `{line}`")
+        draft.note(
+            CHECK, "data", f"each restart DELETES {listed}; if it saves files there, write `{line}`", is_danger=True
+        )
         draft.changes += _placed(draft, code, found.changes)
 
 

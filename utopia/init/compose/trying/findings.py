@@ -69,7 +69,7 @@ def add_notes(drafts: Sequence[Draft], result: Result) -> None:
                     draft.note(CHECK, "trial", text)
             if observed.check is False and "command" in draft.settings.get("health", ()):
                 advice = "a deployment waits for it, unlike Compose. Correct it, or remove it from `health`"
-                draft.note(CHECK, "healthcheck", f"it never passed in the trial, and {advice}")
+                draft.note(CHECK, "healthcheck", f"it never passed in the trial, and {advice}", is_danger=True)
             _note_files(draft, observed)
 
 
@@ -83,7 +83,9 @@ def _note_files(draft: Draft, observed: trial.Observed) -> None:
     for folder in [*lasting, *unclear][:_SHOWN_FOLDERS]:
         advice = folder.advice(data) if draft.settings.get("instances", 1) <= 1 else "use a database or a file service"
         advice = advice if folder in lasting else f"if they matter, {advice}"
-        draft.note(CHECK, "data", f"each restart DELETES {folder.what}, which it wrote in the trial; {advice}")
+        draft.note(
+            CHECK, "data", f"each restart DELETES {folder.what}, which it wrote in the trial; {advice}", is_danger=True
+        )
 
 
 def lines(drafts: Sequence[Draft], result: Result) -> Iterator[str]:

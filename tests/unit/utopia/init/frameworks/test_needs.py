@@ -13,6 +13,7 @@ from harness.work import relative_cost
 from samples import source_folders
 
 from utopia.client.machine import recipe
+from utopia.client.screen import dangers
 from utopia.client.screen.output import Screen
 from utopia.init import source
 from utopia.init.dockerfiles.project import Project
@@ -45,6 +46,8 @@ def test_settings(name, tmp_path):
     notes = [note for note in found.notes if not note.startswith("a backup of SQLite is not reliable")]
     assert (len(notes) < len(found.notes)) == any(key == "data" and "SQLite" in text for key, text in found.facts)
     assert len(notes) == len(project.get("notes", ())), notes
+    for text in (*notes, *(each.why for each in found.changes)):
+        assert dangers.is_marked(text) or not re.search("DELETES|forge logins|debugger", text), text
     assert all(text in note for text, note in zip(project.get("notes", ()), notes, strict=True)), notes
     assert [command for command, _ in found.afterwards] == project.get("afterwards", [])
     dockerfile = (tmp_path / "Dockerfile").read_text()

@@ -2,6 +2,7 @@
 
 import json
 import random
+import re
 import shlex
 import subprocess
 from contextlib import suppress
@@ -30,6 +31,7 @@ def test_a_project(name, convert):
     said = {each.name: " ".join(note.reason for note in each.notes) for each in drafts}
     assert {app: said[app] for app, words in case.get("says", {}).items() if words not in said[app]} == {}
     shown = list(report.lines(drafts[0].project, {each.name: each for each in drafts}))
+    assert [each for each in shown if re.match("  check .*(DELETES|everyone reaches)", each)] == []  # dangers
     assert "hunter2" not in str([files, shown, [each.copies for each in drafts]])
 
 
