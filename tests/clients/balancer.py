@@ -63,6 +63,10 @@ class Balancer(contextlib.AbstractContextManager):
         answer, _ = self._exchange(host, forwarded, path, method)
         return answer.status, answer.headers["Location"]
 
+    def redirected(self, host, forwarded, location):
+        """Return what arrives of the Location with which the application answers."""
+        return self.send(host, forwarded, f"/location={location.replace('#', '%23')}")[1]
+
     def seen(self, host, forwarded):
         """Return the last client, scheme and port in the headers that the application received."""
         headers = json.loads(self._exchange(host, forwarded, "/", "GET")[1])["headers"]
@@ -77,3 +81,15 @@ class Balancer(contextlib.AbstractContextManager):
         self._connection.endheaders()
         answer = self._connection.getresponse()
         return answer, answer.read()
+
+
+def redirects(host, origin):
+    """Return each Location of an application, and what a visitor of `origin` gets with `edge.https_redirects`."""
+    own = (host, host.upper(), f"{host}.", *(f"{host}:{port}" for port in (80, 443, 8080, 8443)))
+    rests = ("", "/", "?a=http://b/", "#a/b", "/a;jsessionid=1?b=c,d&e=%2F\\1#f", "/@a", "/" + "a" * 5000)
+    others = (f"{host}.example", f"a.{host}", f"a{host}", f"{host}@a.example", f"{host}:80@a.example", "[::1]:80")
+    kept = ("/a", "a", f"//{host}/a", f"https://{host}:81/", f"ftp://{host}/", f"/?next=http://{host}/")
+    return {
+        **{f"{scheme}://{each}{rest}": origin + rest for scheme in ("http", "HTTP") for each in own for rest in rests},
+        **{each: each for each in (*kept, *(f"http://{other}/?to=http://{host}/" for other in others))},
+    }

@@ -22,6 +22,7 @@ ALWAYS_TO_BAMBOO = (
 ALWAYS_TO_ROUTER = ("the API at the edges needs a login and TLS from now on",)
 _FIRST_PORT = re.compile(r"(?i:HAPROXY)_(?![1-9]|DEPLOYMENT(_|$))")
 _EDGE = (labels.HTTPS_ONLY, labels.TIMEOUT, labels.HTTP2)  # Bamboo applies them only together with labels.ROUTES
+_APPLIED = (labels.ROUTES, labels.ALLOW, labels.STRICT_HEADERS, labels.HTTPS_REDIRECTS)
 _IGNORED = (labels.STICKY, labels.COMPRESS)
 _ENABLED = ("HAPROXY_ENABLED", "HAPROXY_0_ENABLED")
 _OF_ROUTES = re.compile(r"HAPROXY_(0_)?(VHOST|PATH|PORT|GROUP)")  # the comparison of the routes shows their effect
@@ -67,7 +68,7 @@ def _of_app(app: Json, rule: Json | None, served: Collection[str], settings: Jso
     own = {name: value for name, value in (app["Labels"] or {}).items() if _FIRST_PORT.match(name)}
     ignored = own.keys() & {*settings["ignored_labels"], *_IGNORED}
     enabled = {name for name in _ENABLED if own.get(name, "").lower() in TRUE}
-    if closing := own.keys() - {labels.ROUTES, labels.ALLOW, labels.STRICT_HEADERS, *_EDGE, *ignored, *enabled}:
+    if closing := own.keys() - {*_APPLIED, *_EDGE, *ignored, *enabled}:
         if served:
             yield f"is closed: Bamboo cannot apply {', '.join(sorted(closing))}"
         return

@@ -17,6 +17,7 @@ def summary(app: Application) -> dict[str, str]:
     switches = {
         "MAINTENANCE: visitors get 503 and the maintenance page": edge.maintenance,
         "HTTPS only": edge.https_only,
+        "HTTPS redirects": edge.https_redirects,
         "HTTP/2": edge.http2,
         "sticky": edge.sticky,
         "compresses": edge.compress,

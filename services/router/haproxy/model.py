@@ -45,6 +45,7 @@ class Shape:
     compress: bool = False
     strict_headers: bool = False
     maintenance: str = ""  # the page that answers instead, in base64. It spares `internal`
+    https_redirects: bool = False
 
 
 PLAIN = Shape()

@@ -16,7 +16,7 @@ from typing import Any
 
 import jinja2
 import pytest
-from clients.balancer import CHAINS, CLIENT, ORIGINS, PROXY, SECURE, TRUSTED, Balancer, addresses
+from clients.balancer import CHAINS, CLIENT, ORIGINS, PROXY, SECURE, TRUSTED, Balancer, addresses, redirects
 from harness.free_ports import free_port, listens
 from harness.waiting import eventually
 from samples import self_signed
@@ -40,6 +40,8 @@ HARMLESS = ("HAPROXY_0_VHOST", "HAPROXY_1_AUTH", "HAPROXY_DEPLOYMENT_GROUP", "HA
 class Task(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         self.send_response(200)
+        if location := self.path.partition("/location=")[2]:
+            self.send_header("Location", location.replace("%23", "#"))
         self.end_headers()
         headers = {name.lower(): text for name, text in self.headers.items()}
         with contextlib.suppress(ConnectionError):  # a health check reads no body
@@ -86,6 +88,7 @@ def applications(task: int, ports: dict[str, int]) -> dict[str, Any]:
         "no-networks": {"Labels": {labels.ALLOW: ""}},
         "wrong-networks": {"Labels": {labels.ALLOW: f"localhost{injected}"}},
         "secure": {"Labels": OURS | {labels.HTTPS_ONLY: labels.ON, labels.TIMEOUT: "300"}},
+        "forms": {"Labels": OURS | {labels.HTTPS_REDIRECTS: labels.ON}},
         "grpc": {"Labels": OURS | {labels.HTTP2: labels.ON}},
         "web": {"Labels": OURS | dict.fromkeys((labels.STRICT_HEADERS, labels.STICKY, labels.COMPRESS), labels.ON)},
         "quoted": {"HealthCheckPath": f"/it's $HOME#?a=%41{injected}"},
@@ -208,6 +211,16 @@ def test_strict_headers_are_those_of_the_router(edge: Edge) -> None:
     assert edge.status("web") == 200
     lines = routes.to_bamboo(edge.state, {"/t/web": ["web", "web.t"]}, SETTINGS)
     assert f"/t/web is served without {labels.COMPRESS}, {labels.STICKY}" in lines
+
+
+@pytest.mark.parametrize("end", ["", ":8443"])
+def test_redirects_are_corrected_as_by_the_router(edge: Edge, end: str) -> None:
+    with Balancer(edge.ports["https"], HOST, tls=True) as secure, Balancer(edge.ports["http"], HOST) as plain:
+        for sent, expected in redirects("forms", f"https://forms{end}").items():
+            assert secure.redirected(f"forms{end}", {}, sent) == expected
+            assert plain.redirected(f"forms{end}", {}, sent) == sent
+        assert secure.send("plain", {}, "/location=http://plain/")[1] == "http://plain/"
+    assert not [line for line in routes.to_bamboo(edge.state, {"/t/forms": ["forms", "forms.t"]}, SETTINGS) if "/t/forms" in line]
 
 
 def test_no_application_blocks_or_changes_the_edge(edge: Edge) -> None:

@@ -155,7 +155,7 @@ class Tasks:
                 self.served[name] = self.served.get(name, 0) + 1
                 text = json.dumps({"name": name, "method": method, "path": path, "headers": headers}).encode()
                 text = text if method != "POST" else body
-                location = path.partition("/location=")[2].encode()
+                location = path.partition("/location=")[2].replace("%23", "#").encode()
                 status = b"500 Broken" if path == f"/fail={name}" else b"200 OK"
                 writer.write(b"HTTP/1.1 %s\r\nContent-Length: %d\r\n" % (status, len(text)))
                 writer.write((b"Location: %s\r\n\r\n" % location if location else b"\r\n") + text)

@@ -9,7 +9,7 @@ import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from clients.balancer import CHAINS, CLIENT, FORGED, ORIGINS, PROXY, SECURE, TRUSTED, Balancer, addresses
+from clients.balancer import CHAINS, CLIENT, FORGED, ORIGINS, PROXY, SECURE, TRUSTED, Balancer, addresses, redirects
 from router_lab import HOST, START_SECONDS, app, free_port, listens, task, until, vhost
 from tls_lab import port, with_tls
 
@@ -22,6 +22,7 @@ APPS = {
     "plain": {},
     "strict": {labels.STRICT_HEADERS: labels.ON},
     "secure": {labels.HTTPS_ONLY: labels.ON},
+    "forms": {labels.HTTPS_REDIRECTS: labels.ON},
     "private": {labels.ALLOW: f"{FORGED} {PROXY}"},
 }
 
@@ -71,6 +72,28 @@ def test_only_a_client_without_tls_is_redirected(site, tls):
         assert proxy.send("secure", {"proto": ["http"]}) == (301, "https://secure/")
         assert proxy.send("secure:8080", {"proto": ["http"]}) == (301, "https://secure:8443/")
         assert proxy.send("console", {"proto": ["http"]}) == (308, "https://console/")
+
+
+@pytest.mark.parametrize(
+    ("tls", "host", "forwarded", "origin"),
+    [
+        (True, "forms", {}, "https://forms"),
+        (True, "Forms:8443", {}, "https://forms:8443"),
+        (False, "forms", {"proto": ["https"]}, "https://forms"),
+        (False, "forms", SECURE, "https://forms:8443"),
+    ],
+)
+def test_a_redirect_to_http_of_the_same_host_stays_on_https(site, tls, host, forwarded, origin):
+    with Balancer(port(site) if tls else site.http, HOST if tls else PROXY, tls=tls) as visitor:
+        for sent, expected in redirects("forms", origin).items():
+            assert visitor.redirected(host, forwarded, sent) == expected
+
+
+@pytest.mark.parametrize(("tls", "host"), [(False, "forms"), (True, "plain")])
+def test_a_redirect_is_kept_without_https_or_without_the_setting(site, tls, host):
+    with Balancer(port(site) if tls else site.http, HOST, tls=tls) as visitor:
+        for sent in redirects(host, ""):
+            assert visitor.redirected(host, SECURE, sent) == sent
 
 
 def test_other_senders_are_not_believed(site):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import http.client
+import re
 import socket
 from dataclasses import dataclass
 
@@ -61,4 +62,7 @@ def _hint(response: http.client.HTTPResponse, path: str, host: str) -> str:
             "the application redirects HTTPS requests to themselves: let it trust the header X-Forwarded-Proto"
             " (in Django: SECURE_PROXY_SSL_HEADER)"
         )
+    name = re.escape(re.sub(r":\d+$", "", host))
+    if re.match(rf"http://{name}\.?(:\d*)?([/?#]|$)", response.getheader("Location", ""), re.IGNORECASE):
+        return "the application redirects HTTPS requests to http://, so it needs `edge: {https_redirects: true}`"
     return ""

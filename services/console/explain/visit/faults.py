@@ -16,6 +16,7 @@ STATUS, REDIRECT, FILE, CERTIFICATE = "status", "redirect", "file", "certificate
 _WHY = "utopia why    see the cause in its log"
 _OWN_ADDRESS = "let it use relative addresses or the header Host, or put its public address into its config"
 _SERVE = "build these files into the image and let the server deliver them; with a path in `routes`, prefix their links"
+_KEEP_HTTPS = "set `edge: {https_redirects: true}` in utopia.yaml, or let it trust the header X-Forwarded-Proto"
 _WRONG_PLACES = {
     Place.INTERNAL: ("which visitors cannot reach", _OWN_ADDRESS),
     Place.OTHER_PORT: ("where the edges do not serve it", _OWN_ADDRESS),
@@ -64,6 +65,8 @@ def of_link(source: URL, target: URL, place: Place, *, is_redirect: bool) -> Fau
     if place not in _WRONG_PLACES:
         return None
     remark, step = _WRONG_PLACES[place]
+    if is_redirect and place is Place.WITHOUT_TLS:  # the edge corrects no links in a page
+        step = _KEEP_HTTPS
     text = f"{shown(source)} {'redirects to' if is_redirect else 'needs'} {shown(target)}, {remark}"
     return Fault(REDIRECT if is_redirect else FILE, shown(source), text, step)
 

@@ -112,3 +112,10 @@ class Edge:
         "What `maintenance` shows. A text is short for `text`. Default: a plain page",
         since=(0, 5),
     )
+    https_redirects: bool = setting(
+        values.yes,
+        False,
+        "Keep visitors on HTTPS: correct the application's redirects to `http://` of the same host.",
+        label=labels.HTTPS_REDIRECTS,
+        since=(0, 6),
+    )

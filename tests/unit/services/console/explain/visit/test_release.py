@@ -249,3 +249,9 @@ def test_what_the_edge_answers_on_purpose(visited):
 def test_grpc_gets_no_request(visited, settings):
     assert visited(lambda _: html(""), **settings) == (["not requested: with `http2`, it may speak only gRPC"], [])
     assert visited.requests == []
+
+
+@pytest.mark.parametrize("port", ["", ":443", ":8080"])
+def test_a_redirect_to_http_names_the_setting_that_corrects_it(visited, port):
+    visited(lambda _: redirect(f"http://{HOST}{port}/login"))
+    assert "`edge: {https_redirects: true}`" in visited.document["faults"][0]["next"][0]
