@@ -191,8 +191,9 @@ POST /v1/apps/{team}/{name}/turns/{ticket}: >-
   Takes or renews a place among the clients that wait to deploy. `ahead` lists who comes first.
   A place expires within 30 s, or with `leave`.
 GET /v1/apps: "`apps`, each with its number of healthy instances, release and `problem`.
-  `cpu_used` has the cores of the last 5 minutes, if they are known."
-GET /v1/apps/{team}/{name}: The application, with requests, CPU and memory of the last 5 minutes. `application` has its live settings.
+  `cpu_used` has the cores of the last 5 minutes, if they are known.
+  `exits` (`count`, `seconds`, `last`) is present if its instances keep exiting with status 0."
+GET /v1/apps/{team}/{name}: The application, with requests, CPU and memory of the last 5 minutes. `application` has its live settings. It and each of its `processes` can have `exits`, as in the list.
 GET /v1/apps/{team}/{name}/why: What is wrong, and what to do next. `notes` names the last release if it was rolled back.
 GET /v1/apps/{team}/{name}/releases: >-
   The last 100 `releases`. `current` marks the one that should run, and `serving` those with a healthy instance.
@@ -200,6 +201,7 @@ GET /v1/apps/{team}/{name}/releases: >-
   text. With `diff`: `{"changes"}`.
 GET /v1/apps/{team}/{name}/releases/{release}/verdict: >-
   A stream that ends with the verdict. Request it if the `end` of the deployment has `watch`.
+  `exits` has the number of exits with status 0 by process, if there were any.
 GET /v1/apps/{team}/{name}/logs: A stream of log lines, marks and notes.
 GET /v1/calls: >-
   The environment's `mode`, the `silent` hosts, the `calls` in `uses`, and the `refused` ones, each with `text` and `next`.

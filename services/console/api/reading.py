@@ -22,6 +22,7 @@ from services.console.explain import (
     open_calls,
     refused_calls,
     reports,
+    restarts,
     risks,
     serving,
     situation,
@@ -52,6 +53,10 @@ async def apps(request: web.Request) -> web.Response:
     waiting = drained.reminders(await drains.known(request.app[CONSOLE]))
     ending |= {name: {"reminders": [*ending.get(name, {}).get("reminders", ()), *waiting[name]]} for name in waiting}
     rows = [row | ending.get(f"{row['team']}/{row['name']}", {}) for row in rows]
+    rows = [
+        row | {"reminders": [*row.get("reminders", ()), *restarts.reminders(row)]} if "exits" in row else row
+        for row in rows
+    ]
     queued = await sets.queued(request.app[CONSOLE].store)
     queued = {name: each for name, each in queued.items() if team in (None, name.partition("/")[0])}
     rows = [row for row in rows if team in (None, row["team"])]
@@ -80,6 +85,7 @@ async def app(request: web.Request) -> web.Response:
     latest = await recent.read(console, name)
     if not document["failure"] and (failed := serving.last_failed(latest) or serving.stopped_canary(latest)):
         reminders = [*reminders, f"{serving.outcome(failed)} Next: utopia why"]
+    reminders = [*reminders, *restarts.reminders(document)]
     if spec.application.uses or spec.application.databases:
         reminders += await refused_calls.reminders(console, name)
     reminders += await databases.reminders(console, name)

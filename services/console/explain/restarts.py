@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
-from services.console.phrases import age
+from collections.abc import Mapping
+from typing import Any
+
+from services.console.phrases import age, count, exact_duration
 from services.console.platform.marathon import App, Failure
 
 SECONDS = 300.0  # the longest delay between two starts, unless the application sets another one
@@ -22,3 +25,23 @@ def to_explain(app: App, now: float) -> Failure | None:
     if app.failure is None or app.failure.version < app.config_version:
         return None
     return app.failure if len(app.instances) < app.wanted or recent(app, now) is not None else None
+
+
+def keeps_exiting(app: App) -> bool:
+    """Return whether instances exit with status 0 repeatedly. A worker may well renew itself now and then."""
+    return app.exits.count > app.wanted > 0
+
+
+def exited(number: int) -> str:
+    """Return `exited 3 times with status 0`."""
+    return f"exited {'once' if number == 1 else count(number, 'time')} with status 0"
+
+
+def reminders(row: Mapping[str, Any]) -> list[str]:
+    """Return the warnings of `status` for the `exits` of an application's row, or for those of its processes."""
+    named = {f"Process {each['name']}": each for each in row.get("processes", ())} or {"It": row}
+    return [
+        f"{who} {exited(exits['count'])} in the last {exact_duration(exits['seconds'])}. Next: utopia why"
+        for who, each in named.items()
+        if (exits := each.get("exits"))
+    ]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
+from dataclasses import asdict
 from operator import itemgetter
 from typing import Any
 
@@ -90,6 +91,7 @@ def _row(
         "deploying": deploying,
         "problem": "" if deploying else _problem(app, serving, now, failures, starts=starts),
         "failing": failures,
+        **({"exits": asdict(app.exits)} if restarts.keeps_exiting(app) else {}),
     }
 
 

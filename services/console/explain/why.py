@@ -310,6 +310,10 @@ def _waiting(situation: Situation) -> list[Problem]:
 
 
 def _unexplained(situation: Situation, serving: int) -> Problem:
+    since = age(situation.app.exits.last, situation.now)
+    if since is not None and since < restarts.SECONDS:  # the longest delay. Neither a pull nor an offer is the cause
+        text = f"An instance exited with status 0 {duration(since)} ago, and its replacement does not run yet."
+        return Problem(text, next=["utopia status -w    watch it"])
     starting = [instance for instance in situation.app.instances if not instance.running and instance.state != LOST]
     if starting:
         hosts = joined(sorted({instance.host for instance in starting}))

@@ -11,7 +11,7 @@ from utopia.model.definition.canaries import PROCESS
 from utopia.model.definition.processes import MAIN
 
 Json = dict[str, Any]
-_ROW = ("healthy", "instances", "release", "memory", "cpu", "problem")
+_ROW = ("healthy", "instances", "release", "memory", "cpu", "problem", "exits")
 
 
 def in_state(main: Json, workers: Mapping[str, Json]) -> Json:
@@ -22,7 +22,9 @@ def in_state(main: Json, workers: Mapping[str, Json]) -> Json:
     return {
         **main,
         "problem": main["problem"] or ("" if main["deploying"] else next(problems, "")),
-        "processes": [{"name": name, **{key: each[key] for key in _ROW}} for name, each in every.items()],
+        "processes": [
+            {"name": name, **{key: each[key] for key in _ROW if key in each}} for name, each in every.items()
+        ],
         "instances_list": instances or main["instances_list"],
     }
 

@@ -14,9 +14,10 @@ from services.console.platform.service import Answer, Service
 Json = dict[str, Any]
 
 EMBEDS = [("embed", f"app.{name}") for name in ("tasks", "counts", "deployments", "lastTaskFailure")]
+EXITS = ("exits", "true")  # only our scheduler counts them
 RUNTIME = (  # parts of an answer that are not the definition
     *("tasks", "tasksStaged", "tasksRunning", "tasksHealthy", "tasksUnhealthy", "tasksStats"),
-    *("deployments", "lastTaskFailure", "readinessCheckResults", "version", "versionInfo"),
+    *("deployments", "lastTaskFailure", "readinessCheckResults", "version", "versionInfo", "exits"),
 )
 GONE = frozenset(
     {"TASK_KILLING", "TASK_KILLED", "TASK_FAILED", "TASK_FINISHED", "TASK_ERROR", "TASK_LOST", "TASK_GONE"}
@@ -88,6 +89,15 @@ class Failure:
 
 
 @dataclass(frozen=True, slots=True)
+class Exits:
+    """How often instances of the present definition exited with status 0 within `seconds`. `last`: the latest time."""
+
+    count: int = 0
+    seconds: float = 0
+    last: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class App:
     """An application as Marathon reports it. `definition` has no runtime data."""
 
@@ -101,6 +111,7 @@ class App:
     deployments: tuple[str, ...] = ()
     failure: Failure | None = None
     labels: Mapping[str, str] = field(default_factory=dict)
+    exits: Exits = Exits()
 
     @property
     def wanted(self) -> int:
@@ -121,7 +132,7 @@ def short_id(task: str) -> str:
 
 async def read(marathon: Service, app_id: str) -> App | None:
     """Return an application, or None if it does not exist. Raise AwayError."""
-    answer = await marathon.request("GET", _path(app_id), query=EMBEDS)
+    answer = await marathon.request("GET", _path(app_id), query=[*EMBEDS, EXITS])
     return None if answer.status == 404 else parse(_good(marathon, answer)["app"])
 
 
@@ -206,7 +217,7 @@ def parse(document: Mapping[str, Any]) -> App:
     """Return an application from an answer of Marathon."""
     tasks = [task for task in document.get("tasks") or () if task.get("state") not in GONE]
     info = document.get("versionInfo") or {}
-    failure = document.get("lastTaskFailure")
+    failure, exits = document.get("lastTaskFailure"), document.get("exits")
     return App(
         id=document["id"],
         definition=definition_of(document),
@@ -218,6 +229,7 @@ def parse(document: Mapping[str, Any]) -> App:
         deployments=tuple(each["id"] for each in document.get("deployments") or ()),
         failure=_failure(failure) if failure else None,
         labels=document.get("labels") or {},
+        exits=Exits(exits["count"], exits["seconds"], exits["last"]) if exits else Exits(),
     )
 
 

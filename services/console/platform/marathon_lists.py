@@ -15,7 +15,7 @@ Json = dict[str, Any]
 async def apps(console: Console) -> list[Json]:
     """Return the documents of all applications, with the number of their instances. Raise AwayError."""
     embeds = [("embed", f"apps.{name}") for name in ("counts", "deployments", "lastTaskFailure")]
-    return await _list(console, "/v2/apps", embeds, "apps")
+    return await _list(console, "/v2/apps", [*embeds, marathon.EXITS], "apps")
 
 
 async def labelled(console: Console, label: str) -> list[App]:

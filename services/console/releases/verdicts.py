@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from services.console.errors import Exit
-from services.console.phrases import exact_duration
+from services.console.explain import restarts
+from services.console.phrases import exact_duration, joined
 from services.console.records.documents import Json
 from services.console.records.watches import Watch
 from services.console.releases.ends import document
+from utopia.model.definition.processes import MAIN
 
 _WHY = "utopia why        see the state of each instance"
 
@@ -39,6 +43,17 @@ def down(watch: Watch, requests: str) -> Json:
     """Return the verdict on an outage that the release may not have caused."""
     what = f"no instance of {watch.app} serves; release {watch.release} was not rolled back"
     return document(Exit.PROBLEM, "", error={"what": what, "cause": f"no crash, {requests}", "next": [_WHY]})
+
+
+def with_exits(verdict: Json, exits: Mapping[str, int]) -> Json:
+    """Return a verdict of `passed` or `down` with the exits with status 0, by process. They change no result."""
+    if not exits:
+        return verdict
+    text = joined(f"{'it' if name == MAIN else name} {restarts.exited(number)}" for name, number in exits.items())
+    verdict = {**verdict, "exits": dict(exits)}
+    if error := verdict["error"]:
+        return verdict | {"error": {**error, "cause": f"{text}; {error['cause']}"}}
+    return verdict | {"text": f"{verdict['text']}\nBut {text}, and the platform starts it again. Next: utopia why"}
 
 
 def rolled_back(watch: Watch, copy: int, *, data: str) -> Json:

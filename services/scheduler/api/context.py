@@ -94,6 +94,7 @@ class Context:
             readiness=lambda app_id: [result.document() for result in core.readiness.results(app_id)],
             failure=core.failures.of,
             unreached=core.engine.edges.why_unreached,
+            exits=core.failures.exits,
         )
         core.registry.listen(self._fragments.forget)
         self._core = core

@@ -114,6 +114,7 @@ def _stats(instances: Collection[Instance]) -> dict[str, Any]:
 class Fragments:
     """The cache. `deployments` returns the ids of an application's deployments, `readiness` the results of its
     checks, `failure` its last failure, all as documents or None. `unreached` returns why an edge cannot reach a task.
+    `exits` returns the latest exits with status 0 of an application's configuration.
     """
 
     def __init__(
@@ -124,7 +125,9 @@ class Fragments:
         readiness: Callable[[str], list[dict[str, Any]]],
         failure: Callable[[str], Mapping[str, Any] | None],
         unreached: Callable[[str], str] = lambda _: "",
+        exits: Callable[[str, str], Mapping[str, Any] | None] = lambda *_: None,
     ) -> None:
+        self._exits = exits
         self._unreached = unreached
         self._instances = instances
         self._deployments = deployments
@@ -174,6 +177,8 @@ class Fragments:
             parts.append(b'"tasks":[' + b",".join(self.tasks(app)) + b"]")
         if queries.FAILURE in embeds and (failure := self._failure(app.id)) is not None:
             parts.append(b'"lastTaskFailure":' + orjson.dumps(failure))
+        if queries.EXITS in embeds and (exits := self._exits(app.id, app.last_config_change_at)):
+            parts.append(b'"exits":' + orjson.dumps(exits))
         if queries.STATS in embeds:
             stats = orjson.dumps(task_stats(app, instances))
             parts.append(b'"tasksStats":%s,"taskStats":%s' % (stats, stats))  # Marathon's key, and that of 0.1.0

@@ -22,6 +22,7 @@ TASKS, DEPLOYMENTS, READINESS, FAILURE, COUNTS, STATS = (
     "counts",
     "taskStats",
 )
+EXITS = "exits"  # a parameter of its own, so that the console sends Marathon no `embed` that it does not know
 _APP_EMBEDS = {
     "tasks": {TASKS, DEPLOYMENTS},
     "deployments": {DEPLOYMENTS},
@@ -42,7 +43,7 @@ def flag(request: web.Request, name: str, default: bool = False) -> bool:
 
 def app_embeds(request: web.Request, prefixes: tuple[str, ...] = ("apps.", "app.")) -> set[str]:
     """Return the data to add to an application. Unknown names are no error."""
-    found: set[str] = set()
+    found = {EXITS} if flag(request, EXITS) else set()
     for name in request.query.getall("embed", []):
         for prefix in prefixes:
             if name.startswith(prefix):

@@ -125,8 +125,15 @@ class Statuses:
             self._work.set()
         if effect.delays:
             self._delay(instance)
+            if status["state"] == "TASK_FINISHED":
+                self._count_exit(instance)
         if effect.over:
             self._registry.forget(instance)
+
+    def _count_exit(self, instance: Instance) -> None:
+        app = self._app_of(instance.app_id)
+        if app is not None and instance.version >= app.last_config_change_at:
+            self._failures.record_exit(app.id, app.last_config_change_at)
 
     def _delay(self, instance: Instance) -> None:
         app = self._app_of(instance.app_id)

@@ -6,7 +6,7 @@ from services.console.explain import restarts
 from services.console.explain.problem import Problem
 from services.console.explain.symptoms.finding import Finding
 from services.console.explain.why import Situation
-from services.console.phrases import duration
+from services.console.phrases import age, duration
 from services.console.platform import metrics
 from services.console.platform.context import Console
 from services.console.records import autoscaled
@@ -20,22 +20,26 @@ _SCRAPE = 30.0  # s until the starts of a deployment are counted
 async def find(console: Console, situation: Situation, since: float, logs_command: str) -> list[Finding]:
     """Return the finding, if any. `since`: the end of the last change."""
     app = situation.app
-    if restarts.to_explain(app, situation.now):
-        return []
-    # Only an instance that ended by itself delays the next start.
     delay = (situation.queue or {}).get("delay", {}).get("timeLeftSeconds", 0)
-    seconds = int(min(restarts.SECONDS, situation.now - since - _SCRAPE))
-    if delay > 0:
-        fact = "restart", f"next attempt in {duration(delay)}"
-    elif seconds > 0 and not autoscaled.has_setting(app):
-        starts = round(await metrics.value(console, _STARTS.format(app=app.id, seconds=seconds)) or 0)
-        if starts < _ENOUGH * app.wanted:
-            return []
-        fact = "starts", f"{starts} in the last {duration(seconds)}"
-    else:
+    waits = [("restart", f"next attempt in {duration(delay)}")] if delay > 0 else []
+    if restarts.keeps_exiting(app):
+        last = duration(age(app.exits.last, situation.now) or 0)
+        counted = f"{app.exits.count} with status 0 in the last {duration(app.exits.seconds)}, the last one {last} ago"
+        short, facts = restarts.exited(app.exits.count), [("exits", counted), *waits]
+    elif situation.deploying or restarts.to_explain(app, situation.now):
         return []
+    else:  # the original Marathon counts no exits. Only an instance that ended by itself delays the next start
+        short, facts = "ends again and again", waits or await _starts(console, situation, since)
     steps = [
         "let its command stay in the foreground. Work that ends belongs in `release` or `jobs`",
-        f"{logs_command}    show what it logs",
+        f"{logs_command}    show what it logs; some programs exit with 0 after an error",
     ]
-    return [Finding("ends again and again", Problem(REPEATS, facts=[fact], next=steps))]
+    return [Finding(short, Problem(REPEATS, facts=facts, next=steps))] if facts else []
+
+
+async def _starts(console: Console, situation: Situation, since: float) -> list[tuple[str, str]]:
+    app, seconds = situation.app, int(min(restarts.SECONDS, situation.now - since - _SCRAPE))
+    if seconds <= 0 or autoscaled.has_setting(app):
+        return []
+    starts = round(await metrics.value(console, _STARTS.format(app=app.id, seconds=seconds)) or 0)
+    return [("starts", f"{starts} in the last {duration(seconds)}")] if starts >= _ENOUGH * app.wanted else []

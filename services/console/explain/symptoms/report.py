@@ -36,7 +36,8 @@ async def in_explanation(console: Console, situation: Situation, document: Json,
     if not situation.app.wanted or DATABASE in situation.app.labels:  # a database has its own health and advice
         return document
     found = _cause("Its last lines show", causes.find(reversed(situation.last_output)))
-    ending = asyncio.ensure_future(_exits(console, situation))  # it needs no log index
+    # This needs no log index.
+    ending = asyncio.ensure_future(exits.find(console, situation, _since(situation), _logs_command(situation)))
     try:
         async with asyncio.timeout(max(_LEAST_SECONDS, _SECONDS - spent)):
             found += [] if found else await _of_crash(console, situation)
@@ -61,12 +62,6 @@ async def _of_crash(console: Console, situation: Situation) -> list[Finding]:
         return found
     problem = Problem("Its log has this error.", lines=worker.first_exception(log))
     return [Finding("", problem, is_certain=True)] if problem.lines else []
-
-
-async def _exits(console: Console, situation: Situation) -> list[Finding]:
-    if situation.deploying:
-        return []
-    return await exits.find(console, situation, _since(situation), _logs_command(situation))
 
 
 def _logs_command(situation: Situation) -> str:

@@ -122,7 +122,8 @@ def _judge(turn: Turn, record: Release, app: App | None) -> Json | None:
         return verdicts.undecided(watch, "another release follows it" if app.wanted else f"{watch.app} was stopped")
     app = turn.get(questions.AtEdges(app))
     is_serving = turn.job or not app.wanted or any(serves(app, each) for each in app.instances)
-    return verdicts.passed(watch, traffic.text) if is_serving else verdicts.down(watch, traffic.text)
+    verdict = verdicts.passed(watch, traffic.text) if is_serving else verdicts.down(watch, traffic.text)
+    return verdicts.with_exits(verdict, evidence.exits(turn, app))
 
 
 def _has_new_instances(turn: Turn, record: Release, app: App) -> bool:

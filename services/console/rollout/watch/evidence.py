@@ -14,6 +14,7 @@ from services.console.records.progress import Failed
 from services.console.rollout.questions import Crash
 from services.console.rollout.watch import questions
 from services.console.rollout.watch.snapshot import Turn
+from utopia.model.definition.processes import MAIN
 
 BEFORE = 300.0  # s before the deployment, whose requests are the measure
 EARLIEST = 10.0  # s of requests for a verdict before the end, so that one burst does not decide
@@ -34,6 +35,12 @@ def crash(turn: Turn, app: App) -> Failed | None:
         if failed := turn.get(Crash(worker, turn.watch.workers[name])):
             return replace(failed, text=f"{name}: {failed.text}", cause=f"{name}: {failed.cause}")
     return None
+
+
+def exits(turn: Turn, app: App) -> dict[str, int]:
+    """Return how often each process has exited with status 0, if it has."""
+    processes = {MAIN: app, **turn.get(questions.Workers())}
+    return {name: each.exits.count for name, each in processes.items() if each.exits.count}
 
 
 def requests(turn: Turn) -> Traffic:

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from unit.services.scheduler.api.api_lab import Api, run
 
+from services.console.platform import marathon
 from services.scheduler.instances.health import Check, Health
 from services.scheduler.instances.instance import Condition
 
@@ -409,5 +410,21 @@ def test_a_slow_reader_is_dropped(monkeypatch: pytest.MonkeyPatch) -> None:
             assert api.core.bus.subscribers == 0
             dropped = api.context.metrics.counter("marathon.http.event-streams.dropped.counter")
             assert dropped.count == 1
+
+    run(body)
+
+
+def test_the_console_gets_the_exits_and_other_clients_do_not() -> None:
+    async def body(api: Api) -> None:
+        await api.app()
+        app = api.core.root.app("/app")
+        assert app is not None
+        for _ in range(3):
+            api.core.failures.record_exit(app.id, app.last_config_change_at)
+        one = (await api.ask("GET", "/v2/apps/app", params=[*marathon.EMBEDS, marathon.EXITS])).json()["app"]
+        (listed,) = (await api.ask("GET", "/v2/apps", params=[marathon.EXITS])).json()["apps"]
+        for each in map(marathon.parse, (one, listed)):
+            assert (each.exits.count, each.exits.seconds, "exits" in each.definition) == (3, 900, False)
+        assert "exits" not in (await api.ask("GET", "/v2/apps/app", params=marathon.EMBEDS)).json()["app"]
 
     run(body)

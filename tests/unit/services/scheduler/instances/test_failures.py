@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import asyncio
 
+import pytest
 from unit.services.scheduler.instances.recording import MemoryStore, make_instance
 
+from services.scheduler import clock
 from services.scheduler.instances.failures import Failures
 from services.scheduler.metrics import Metrics
 
@@ -37,3 +39,20 @@ def test_crashes_are_counted_and_lost_hosts_are_not() -> None:
     for state in ("TASK_FAILED", "TASK_GONE", "TASK_LOST", "TASK_KILLED"):
         failures.record(make_instance(), state, "")
     assert metrics.prometheus() == '# TYPE crashes_total counter\ncrashes_total{app="/web"} 2\n'
+
+
+def test_exits_count_for_some_minutes_and_for_one_configuration(monkeypatch: pytest.MonkeyPatch) -> None:
+    failures, now = Failures(MemoryStore()), 0
+    monkeypatch.setattr(clock, "now", lambda: str(now))
+    monkeypatch.setattr(clock, "since", lambda moment: now - int(moment))
+    for now in range(0, 2000, 100):  # noqa: B007 - the clock reads it
+        failures.record_exit("/web", "v1")
+    assert failures.exits("/web", "v1") == {"count": 10, "seconds": 900, "last": "1900"}
+    assert (failures.exits("/web", "v2"), failures.of("/web"), failures.crashes) == (None, None, {})
+    failures.record_exit("/web", "v2")
+    failures.record_exit("/gone", "v2")
+    failures.keep_only({"/web"})
+    assert failures.exits("/web", "v2") == {"count": 1, "seconds": 900, "last": "1900"}
+    assert failures.exits("/gone", "v2") is None
+    now += 901
+    assert failures.exits("/web", "v2") is None

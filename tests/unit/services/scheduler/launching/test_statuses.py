@@ -137,6 +137,26 @@ def test_a_finished_task_delays_but_is_no_failure() -> None:
     assert parts.failed == [("/web", 0.0)]
 
 
+@pytest.mark.parametrize(
+    ("condition", "state", "is_current", "counts"),
+    [
+        (Condition.RUNNING, "TASK_FINISHED", True, True),
+        (Condition.RUNNING, "TASK_FINISHED", False, False),
+        (Condition.RUNNING, "TASK_FAILED", True, False),
+        (Condition.KILLING, "TASK_FINISHED", True, False),
+    ],
+)
+def test_only_an_exit_with_0_by_itself_is_counted(
+    condition: Condition, state: str, is_current: bool, counts: bool
+) -> None:
+    one = make_instance(condition=condition)
+    configuration = one.version if is_current else "2026-02-01T00:00:00.000Z"
+    parts = Parts(one, app=make_app(version=configuration, last_config_change_at=configuration))
+    for _ in range(2):  # an agent may send it again
+        parts.statuses.handle(status(one, state))
+    assert (parts.failures.exits("/web", configuration) or {"count": 0})["count"] == counts
+
+
 def test_the_failure_of_an_older_configuration_delays_nothing() -> None:
     now = "2026-02-01T00:00:00.000Z"
     one = make_instance(condition=Condition.RUNNING)

@@ -166,6 +166,25 @@ def test_a_worker_that_exits_with_0_again_and_again(starts, delay, is_named, mon
     assert [each["text"] for each in found["risks"]] == [f"Process mail: {exits.REPEATS}"] * is_named
 
 
+def exiting(number):
+    return {"exits": {"count": number, "seconds": 900, "last": moment(time.time() - 3)}}
+
+
+@pytest.mark.parametrize("states", [["TASK_RUNNING"], ["TASK_STAGING"], []])
+def test_why_counts_the_exits_at_each_moment_of_the_loop(states):
+    found = why(worker=exiting(7) | {"tasks": [task("", id=MAIL, state=each) for each in states]}, deployed_ago=20)
+    (risk,) = found["risks"]
+    assert found["title"].endswith(", exited 7 times with status 0")
+    assert risk["facts"][0]["text"].startswith("7 with status 0 in the last 15 minutes, the last one ")
+    texts = [each["text"].startswith("Process mail: An instance exited with status 0") for each in found["problems"]]
+    assert texts == ([] if states == ["TASK_RUNNING"] else [True])
+
+
+def test_a_worker_may_renew_itself_once():
+    found = why(worker=exiting(1))
+    assert (found["problems"], found["risks"]) == ([], [])
+
+
 def ended(message):
     at = moment(time.time() - 5)
     return {

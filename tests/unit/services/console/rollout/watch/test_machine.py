@@ -101,6 +101,19 @@ def test_a_good_release_with_stray_errors():
     assert asyncio.run(anext(stream.verdict(platform.console, APP, 2)))["end"] == record.verdict
 
 
+@pytest.mark.parametrize("is_running", [True, False])
+def test_exits_with_0_are_counted_and_roll_nothing_back(is_running):
+    platform = Platform()
+    platform.app["exits"] = {"count": 3, "seconds": 900, "last": V2}
+    platform.app["tasks"] *= is_running
+    assert platform.at(29).verdict is None
+    record = platform.at(30)
+    verdict = record.verdict
+    assert (record.result, verdict["status"], platform.deploying()) == ("live", 0 if is_running else 14, None)
+    assert "it exited 3 times with status 0" in (verdict["text"] or verdict["error"]["cause"])
+    assert verdict["exits"] == {"web": 3}
+
+
 @pytest.mark.parametrize("job", [{"watch": 0}, {"do": "scale", "definition": None}])
 def test_no_watch(job):
     platform = Platform(**job)
