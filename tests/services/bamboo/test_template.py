@@ -220,7 +220,11 @@ def test_redirects_are_corrected_as_by_the_router(edge: Edge, end: str) -> None:
             assert secure.redirected(f"forms{end}", {}, sent) == expected
             assert plain.redirected(f"forms{end}", {}, sent) == sent
         assert secure.send("plain", {}, "/location=http://plain/")[1] == "http://plain/"
-    assert not [line for line in routes.to_bamboo(edge.state, {"/t/forms": ["forms", "forms.t"]}, SETTINGS) if "/t/forms" in line]
+    assert not [
+        line
+        for line in routes.to_bamboo(edge.state, {"/t/forms": ["forms", "forms.t"]}, SETTINGS)
+        if "/t/forms" in line
+    ]
 
 
 def test_no_application_blocks_or_changes_the_edge(edge: Edge) -> None:

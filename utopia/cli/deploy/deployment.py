@@ -328,7 +328,8 @@ def confirm_loss(screen: Screen, plans: Sequence[Json], *, yes: bool = False) ->
     """Ask a person before plans delete files outside `data`. Return whether one has agreed. Raise DeclinedError."""
     apps = [each["app"] for each in plans if each.get("deletes_files")]
     unchecked = [each["app"] for each in plans if each.get("may_delete_files")]
-    losses = [f"the files of {', '.join(apps)} that the plan names"] if apps else []
+    losses = [f"what {each['app']} has in {', '.join(each['new_data'])}" for each in plans if each.get("new_data")]
+    losses += [f"the files of {', '.join(apps)} that the plan names"] if apps else []
     losses += [f"any files that {', '.join(unchecked)} wrote outside `data`"] if unchecked else []
     if not (losses and screen.asks):
         return False

@@ -55,16 +55,21 @@ def code_in(folder: str, image: Layout) -> str:
     ):
         return f"the image starts {program}"
     has_workdir, name = is_inside(image.workdir, folder), posixpath.basename(folder)
-    is_for_data = bool(_FOR_DATA.fullmatch(name.lower())) or is_inside(folder, "/var/lib")
+    has_data = is_for_data(folder)
     for target in image.copied or ():
         # Files in a folder for data are its first content, unless the application also runs among them.
-        if is_inside(target, folder) and (not is_for_data or (has_workdir and target == image.workdir)):
+        if is_inside(target, folder) and (not has_data or (has_workdir and target == image.workdir)):
             return f"the Dockerfile copies files to {target}"
-        if is_inside(folder, target) and not is_for_data and (has_workdir or _FOR_CODE.fullmatch(name)):
+        if is_inside(folder, target) and not has_data and (has_workdir or _FOR_CODE.fullmatch(name)):
             return f"the Dockerfile copies files to {target}"
-    if image.copied is None and has_workdir and not is_for_data:
+    if image.copied is None and has_workdir and not has_data:
         return f"the image works in {image.workdir}"
     return ""
+
+
+def is_for_data(folder: str) -> bool:
+    """Return whether the name or the place of a folder is usual for data."""
+    return bool(_FOR_DATA.fullmatch(posixpath.basename(folder).lower())) or is_inside(folder, "/var/lib")
 
 
 def warning(folder: str, image: Layout) -> str:

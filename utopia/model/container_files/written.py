@@ -73,20 +73,39 @@ class Folder(NamedTuple):
         if self.kind == "database":
             others = f" and {more} more file{'s' * (more > 1)}" if more else ""
             return f"the database file {printable(self.files[0])}{others}"
-        names = [printable(posixpath.relpath(each, self.path), 40) for each in self.files[:_SHOWN] if each != self.path]
-        listed = ", ".join([*names, *(["..."] if len(self.files) > _SHOWN else [])])
-        return f"{self.kind} in {printable(self.path)}" + (listed and f" ({listed})")
+        names = listed([posixpath.relpath(each, self.path) for each in self.files if each != self.path])
+        return f"{self.kind} in {printable(self.path)}" + (names and f" ({names})")
+
+    @property
+    def rank(self) -> tuple[int, bool, bool, str]:
+        """Return a key that sorts the most urgent folder first."""
+        return _KINDS.index(self.kind), all(map(_is_of_tool, self.files)), not hidden.is_for_data(self.path), self.path
 
     def advice(self, data: Sequence[str] = ()) -> str:
         """Return how to keep such files. `data`: the folders that the application has."""
         if self.can_be_data and is_plain(self.path):
-            listed = f"[{', '.join([*data, self.path])}]" if data else self.path
-            keep = f"set `data: {listed}`"
+            value = f"[{', '.join([*data, self.path])}]" if data else self.path
+            keep = f"set `data: {value}`"
         elif data:
             keep = f"let the application write to {data[0]}"
         else:
             keep = "let the application write to a folder of its own, such as /data, and set `data: /data`"
         return f"use `databases`, or {keep}" if self.kind == "database" else keep
+
+
+def listed(names: Sequence[str]) -> str:
+    """Return the first names from a container, and how many are left out."""
+    more = f" and {len(names) - _SHOWN} more" if names[_SHOWN:] else ""
+    return ", ".join(printable(each, 40) for each in names[:_SHOWN]) + more
+
+
+def by_urgency(files: Iterable[File]) -> list[str]:
+    """Return the paths of all files, the most urgent first and the disposable ones last."""
+    ranks = (*_KINDS, None)
+    return [
+        each.path
+        for each in sorted(files, key=lambda each: (ranks.index(kind(each)), _is_of_tool(each.path), each.path))
+    ]
 
 
 def is_plain(path: str) -> bool:
@@ -153,15 +172,20 @@ def folders(files: Iterable[File], kept: Collection[str] = (), image: Layout | N
         merged.setdefault(next((each for each in _parents(path) if each in usable), path), {}).update(members)
     result = []
     for path, members in merged.items():
-        ordered = sorted((_KINDS.index(found), name) for name, found in members.items())
-        result.append(Folder(path, _KINDS[ordered[0][0]], tuple(name for _, name in ordered), path in usable))
-    return sorted(result, key=lambda each: (_KINDS.index(each.kind), each.path))
+        ordered = sorted((_KINDS.index(found), _is_of_tool(name), name) for name, found in members.items())
+        result.append(Folder(path, _KINDS[ordered[0][0]], tuple(name for *_, name in ordered), path in usable))
+    return sorted(result, key=lambda each: each.rank)
 
 
 def unclear(paths: Iterable[str], kept: Collection[str] = (), image: Layout | None = None) -> list[Folder]:
     """Return the folders with unknown files that a start wrote. Each may be an empty store, or a generated key."""
     files = (File(each, only_at_start=is_asset(each)) for each in paths)
     return [each for each in folders(files, kept, image) if each.kind == "files"]
+
+
+def _is_of_tool(path: str) -> bool:
+    """Return whether the file is hidden, as the state of tools is. It would come first by its name."""
+    return "/." in path
 
 
 def _parents(path: str) -> list[str]:

@@ -41,10 +41,11 @@ PLAN = Patience(3.0, 0.0)
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """The lasting files of an instance. `unknown`: why there may be others."""
+    """The lasting files of an instance. `unknown`: why there may be others. `files`: all that it has written."""
 
     folders: tuple[written.Folder, ...] = ()
     unknown: str = ""
+    files: tuple[written.File, ...] = ()
 
 
 async def seen(
@@ -98,9 +99,11 @@ def _judged(answer: Mapping[str, Any], host: str, kept: tuple[str, ...], healthy
         return Seen(unknown=f"{host}: {hidden.printable(answer['error'])}")
     image = answer["image"]
     layout = hidden.layout(image.get("workdir", ""), image.get("history", ()), [image.get("command", "")])
-    files = (written.File(each["path"], each["is_database"], _is_of_start(each, healthy)) for each in answer["files"])
+    files = tuple(
+        written.File(each["path"], each["is_database"], _is_of_start(each, healthy)) for each in answer["files"]
+    )
     unknown = "" if answer["complete"] else "an instance has too many files"
-    return Seen(tuple(written.folders(files, kept, layout)), unknown)
+    return Seen(tuple(written.folders(files, kept, layout)), unknown, files)
 
 
 def _is_of_start(file: Mapping[str, Any], healthy: str) -> bool:

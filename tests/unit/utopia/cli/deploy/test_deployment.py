@@ -86,3 +86,9 @@ def test_a_script_is_not_asked_for_local_secrets_and_keeps_them(run, monkeypatch
     secrets.write("shop/cart", {"KEY": b"weak"})
     result, shown = run(command)
     assert (result, "(y/n)" in shown, "--local-secrets" in shown) == (Exit.INVALID, False, True)
+
+
+def test_the_question_names_a_folder_that_is_added_to_data(run, monkeypatch):
+    monkeypatch.setenv("CI", "")
+    shown = run("deploy", deletes_files=False, may_delete_files=True, new_data=["/site/data"])[1]
+    assert "Go on, and lose what shop/cart has in /site/data" in shown
