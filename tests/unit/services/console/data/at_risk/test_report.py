@@ -63,7 +63,7 @@ def test_the_status_warns_and_reports_no_problem(platform, written):
     ("healthy", "times", "named"),
     [
         ("1970-01-01T00:00:05.000Z", {"at": 4.9}, []),
-        ("1970-01-01T00:00:05.000Z", {"at": 5.1}, ["/app/public/a.png", "/app/state/a.json"]),
+        ("1970-01-01T00:00:05.000Z", {"at": 5.1}, ["/app/state/a.json", "/app/public/a.png"]),
         ("", {"at": 4.9}, ["/app/state/a.json"]),
         ("1970-01-01T00:00:05.000Z", {}, ["/app/state/a.json"]),
     ],
