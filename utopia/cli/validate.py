@@ -73,7 +73,7 @@ def _all(args: argparse.Namespace, screen: Screen) -> int:
         name: {path: definition.read(text, path, name) for path, text in texts.items()} for name in ("", *sorted(names))
     }
     reading.check_conflicts(*apps.values())
-    reading.ordered(
-        screen, [reading.Member(path, texts[path], app) for path, app in apps.get(args.env, apps[""]).items()]
-    )
+    members = [reading.Member(path, texts[path], app) for path, app in apps.get(args.env, apps[""]).items()]
+    for text in reading.cycles(reading.ordered(screen, members)).values():
+        screen.remark(text)
     return Exit.OK

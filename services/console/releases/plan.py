@@ -345,6 +345,7 @@ def document(console: Console, plan: Plan, release: int | None = None) -> Json:
         "stops": plan.stops,
         "watch": verdicts.pending(plan.watch) if plan.watch else None,
         "failed_as": _failed_as(plan),
+        **({"exists": True} if facts.spec else {}),
         **({"commands": [line.document() for line in plan.commands]} if plan.commands else {}),
         **({"databases": plan.databases} if plan.databases else {}),
         **({"outdated_image": True} if plan.outdated_image else {}),

@@ -128,13 +128,15 @@ class Checked:
 
     def planned(self, deployments: Sequence[Deployment], more: Mapping[str, object] | None = None) -> list[Step]:
         """Build and plan all members, and raise UtopiaError if one fails. `more`: for the requests of `deploy`."""
-        steps, requests = [], self._requests()
+        steps, requests, cycles = [], self._requests(), reading.cycles(self.members)
         left: Json = {}  # on the hosts, after the members before
         for member, deployment, request in zip(self.members, deployments, requests, strict=True):
             self._screen.gap()
             request.update(more or {})
             with self._errors.of(member.path, deployment.app):
                 made = deployment.plan(request | {"left": left})
+                if member.app.id in cycles and not made.get("exists"):
+                    self._screen.remark(cycles[member.app.id])
                 if more:
                     set_steps.check_free(deployment, made)
                 if running := made["running"]:

@@ -99,9 +99,15 @@ def ordered(screen: Screen, members: Sequence[Member], *, backwards: bool = Fals
     screen.json({"set": [{"app": each.app.id, "file": each.path} for each in found]})
     screen.gap()
     screen.lines(["The set, in order:", *layout.indented(layout.table([(each.app.id, each.path) for each in found]))])
-    for first, *rest in (group for group in groups if group[1:] and not backwards):
+    return found
+
+
+def cycles(members: Sequence[Member]) -> dict[str, str]:
+    """Return the advice for each application that must start before those that it uses."""
+    found = {}
+    for first, *rest in (group for group in sets.groups([each.app for each in members]) if group[1:]):
         others = ", ".join(app.id for app in rest)
         if not sets.used(first) & {app.id for app in rest} <= set(first.callers):  # else its file has chosen this
             text = f"At the first deployment, {first.id} must become healthy without {others}."
-            screen.remark(f"`uses` has a cycle. {text}")
+            found[first.id] = f"`uses` has a cycle. {text}"
     return found

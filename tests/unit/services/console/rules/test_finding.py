@@ -42,6 +42,7 @@ def test_standing_advice_comes_with_its_setting(platform, advice):
     first, second = (run(platform.deploy(**settings, memory=memory)) for memory in (64, 128))
     assert (advice in shown(first), "still apply" in shown(first)) == (True, False)
     assert (advice in shown(second), "still apply" in shown(second)) == (False, True)
+    assert (first.get("exists"), second["exists"]) == (None, True)
     assert advice in "\n".join(layout.plan(second))
     assert advice in str([second["changes"], second["rules"]["text"]])  # which older clients print
     run(platform.deploy(**others))

@@ -71,6 +71,14 @@ def test_only_plan_and_json_repeat_standing_advice(run, command):
     assert ("as ever" in shown, "earlier warnings still apply" in shown) == (is_whole, not is_whole)
 
 
+@pytest.mark.parametrize(("plan", "times"), [({}, 1), ({"exists": True}, 0)])
+def test_the_advice_about_a_cycle_is_for_the_first_deployment(run, plan, times):
+    Path("utopia.yaml").write_text(f"{FILE}port: 80\nuses: [pay]\n")
+    Path("pay.utopia.yaml").write_text(f"{FILE.replace('cart', 'pay')}port: 80\nuses: [cart]\n")
+    assert run("deploy --all", deletes_files=False, **plan)[1].count("`uses` has a cycle") == times
+    assert run("validate --all")[1].count("`uses` has a cycle") == 1
+
+
 @pytest.mark.parametrize("command", ["remove", "rollback", "scale 0"])
 def test_ci_does_not_answer_the_questions_of_production(run, monkeypatch, command):
     monkeypatch.setenv("CI", "true")
