@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from utopia.base.errors import UtopiaError
 from utopia.client.console.client import Console
@@ -25,19 +26,29 @@ _REASONS = {
 }
 
 
+class Platform(NamedTuple):
+    """What is known about an environment. Bamboo accepts no new `edge`, and 0.5.0 lacks `edge.https_redirects`."""
+
+    is_original: bool = False
+    is_bamboo: bool = False
+    corrects_redirects: bool = True
+
+
 def is_used(screen: Screen, saved: Environment) -> bool:
     """Return whether the environment is known to run it."""
-    return originals(screen, saved)[0]
+    return originals(screen, saved).is_original
 
 
-def originals(screen: Screen, saved: Environment) -> tuple[bool, bool]:
-    """Return whether the environment is known to run it, and whether its edges run Bamboo, which has no `edge`."""
+def originals(screen: Screen, saved: Environment) -> Platform:
+    """Return whether the environment is known to run it, and what its edges can do."""
     try:
         about = Console(saved).get("/v1/about") if saved.url else {}
     except UtopiaError as error:
         screen.warn(f"cannot check which settings the environment accepts: {error.what}")
-        return False, False
-    return about.get("scheduler") == "marathon", about.get("ingress") == "bamboo"
+        return Platform()
+    is_original, is_bamboo = about.get("scheduler") == "marathon", about.get("ingress") == "bamboo"
+    is_older = () < tuple(map(int, re.findall(r"[0-9]+", str(about.get("version"))))) < (0, 6)
+    return Platform(is_original, is_bamboo, not (is_original or is_bamboo or is_older))
 
 
 def fit_container(given: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:

@@ -18,7 +18,7 @@ from utopia.client.console.environments import Environment
 from utopia.client.machine import images, secrets
 from utopia.client.screen import dangers, layout
 from utopia.client.screen.output import Screen
-from utopia.init import original_marathon, source
+from utopia.init import original_marathon, redirects, source
 from utopia.init.application import versions
 from utopia.init.compose import inspection, report
 from utopia.init.compose.conversion import converting
@@ -108,7 +108,7 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
     drafts = converted()
     _refuse_present(folder, (_file_name(each, alone=len(drafts) == 1) for each in drafts))
     named = _named(args, screen, saved, drafts)
-    is_original, is_bamboo = original_marathon.originals(screen, saved)
+    is_original, is_bamboo, corrects_redirects = original_marathon.originals(screen, saved)
     converted = partial(converted, named.project if named.prefixed else "", original=is_original, bamboo=is_bamboo)
     drafts = converted()
     if tried := _tried(args, screen, saved, drafts):
@@ -116,9 +116,10 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
         findings.add_notes(drafts, tried)
     for draft in () if named.prefixed else drafts:
         draft.settings.setdefault("labels", {})[projects.MARK] = named.project
-    if is_original:
-        for draft in drafts:
-            original_marathon.fit_service(draft)
+    for draft in drafts if corrects_redirects else ():
+        redirects.keep_on_https(draft.settings)
+    for draft in drafts if is_original else ():
+        original_marathon.fit_service(draft)
     files = {_file_name(each, alone=len(drafts) == 1): each for each in drafts}
     _write(screen, folder, files)
     memory.write(team, named)

@@ -167,17 +167,21 @@ def _data(found: Conclusions, attempt: Attempt, folders: list[str], volumes: lis
     paths = [each.path for process in observed for each in process.written]
     lasting = written.folders((written.File(each, only_at_start=True) for each in paths), folders, attempt.layout)
     before = "without the suggested lines, " if attempt.is_unchanged else ""
-    for folder in lasting[:_SHOWN_FOLDERS]:
-        if not (folder.can_be_data and not attempt.is_unchanged and keep(folder.path, f"it wrote {folder.what}")):
-            advice = "use `databases` or a file service" if has_workers else folder.advice(folders)
-            found.notes.append(
-                dangers.marked(f"{before}each restart DELETES {folder.what}, which the trial saw; {advice}")
-            )
+    lost = [
+        each
+        for each in lasting
+        if not (each.can_be_data and not attempt.is_unchanged and keep(each.path, f"it wrote {each.what}"))
+    ]
+    for folder in lost[:_SHOWN_FOLDERS]:
+        advice = "use `databases` or a file service" if has_workers else folder.advice(folders)
+        found.notes.append(dangers.marked(f"{before}each restart DELETES {folder.what}, which the trial saw; {advice}"))
     named = [*folders, *(each for folder in lasting for each in folder.files)]
     if unknown := written.unclear(paths, named, attempt.layout):
         listed = "; ".join(each.what for each in unknown[:_SHOWN_FOLDERS])
         advice = "use `databases`" if has_workers else unknown[0].advice(folders)
         found.notes.append(dangers.marked(f"it wrote {listed}. Each restart deletes them; if they matter, {advice}"))
+    if rest := [*lost[_SHOWN_FOLDERS:], *unknown[_SHOWN_FOLDERS:]]:
+        found.notes.append(dangers.marked(written.left_out(rest)))
     hiding = (hidden.warning(each, attempt.layout) for each in folders if attempt.layout)
     found.notes += map(dangers.marked, filter(None, hiding))
     found.settings["data"] = folders if folders[1:] else "".join(folders)

@@ -10,6 +10,7 @@ from pathlib import PurePosixPath
 
 from utopia.client.machine import archives, docker
 from utopia.init.trial.model import Written
+from utopia.model.container_files import written
 
 MOST = 2000  # paths of one container
 _MOST_ENTRIES = 100_000  # of one volume
@@ -30,22 +31,28 @@ def listing(container: str, folders: Collection[str]) -> Listing:
 
 def changed(container: str) -> set[str]:
     """Return the paths that differ from the image. A deleted one ends with a slash. Volumes are not among them."""
+    return set(_differences(container))
+
+
+def _differences(container: str) -> dict[str, str]:
+    """Return Docker's letter for each path: A for added, C for changed, D for deleted."""
     lines = docker.run(["diff", container], what="the files of the container cannot be listed").splitlines()
-    return {line[2:] for line in lines if line[:2] in ("A ", "C ")} | {
-        f"{line[2:]}/" for line in lines if line[:2] == "D "
-    }
+    return {line[2:] + "/" * (line[0] == "D"): line[0] for line in lines if line[:2] in ("A ", "C ", "D ")}
 
 
 def since(container: str, volumes: Collection[str], before: Listing, ours: Collection[str]) -> list[Written]:
     """Return the new and changed paths. `before`: the volumes at the start. `ours`: what had changed by then."""
-    paths = changed(container)
+    letters = _differences(container)
+    paths = set(letters)
     mounts = [*volumes, *_OF_ENGINE]
     parents = {str(parent) for path in (*paths, *mounts) for parent in PurePosixPath(path).parents}
     own = sorted(path for path in paths - parents - {*ours, *mounts} if not path.endswith("/"))[:MOST]
     # `diff` does not show the kind. Folders such as `uploads` have no suffix, and are near the top.
     unclear = sorted((path for path in own if not PurePosixPath(path).suffix), key=lambda path: path.count("/"))
     folders = {path for path in unclear[:_MOST_CHECKS] if _is_folder(container, path)}
-    found = [Written(path, path in folders) for path in own]
+    # A folder of the image also changes if a file comes and goes. Only one for uploads is then still a hint.
+    touched = {path for path in folders if letters[path] == "C" and written.kind(written.File(path)) != "uploads"}
+    found = [Written(path, path in folders) for path in own if path not in touched]
     now = listing(container, volumes)
     parents = {str(PurePosixPath(path).parent) for path in now}
     for path, entry in sorted(now.items()):

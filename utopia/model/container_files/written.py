@@ -99,6 +99,11 @@ def listed(names: Sequence[str]) -> str:
     return ", ".join(printable(each, 40) for each in names[:_SHOWN]) + more
 
 
+def left_out(rest: Sequence[Folder]) -> str:
+    """Return the end of a cut list of folders."""
+    return f"the list is cut: each restart also deletes what it wrote in {listed([each.path for each in rest])}"
+
+
 def by_urgency(files: Iterable[File]) -> list[str]:
     """Return the paths of all files, the most urgent first and the disposable ones last."""
     ranks = (*_KINDS, None)

@@ -92,3 +92,17 @@ def test_our_scheduler_with_bamboo_gets_no_edge(monkeypatch, console):
     assert (written.pop("secrets"), "FORWARDED_ALLOW_IPS" in str(written)) == (["SECRET_KEY"], False)
     del platform.answers["/api/problems"]
     assert asyncio.run(platform.plan("deploy", file=yaml.safe_dump(written | {"image": "a:1"})))["changed"]
+
+
+@pytest.mark.parametrize("is_compose", [False, True])
+@pytest.mark.parametrize(
+    ("about", "is_set"), [({"version": "0.6.0"}, True), ({"version": "0.5.0"}, False), ({"ingress": "bamboo"}, False)]
+)
+def test_redirects_are_corrected_only_where_a_deployment_accepts_that(monkeypatch, console, about, is_set, is_compose):
+    script(monkeypatch, WEB)
+    console.script = [{"GET /v1/about": about}]
+    if is_compose:
+        Path("compose.yaml").write_text("services: {cart: {image: example/cart:1, ports: ['8080:8080']}}")
+        console.script += [{"GET /v1/apps": {"apps": []}}, {"GET /v1/about": about}]
+    assert main(["init", "--team", "shop", "--no-trial", "--no-pull"] if is_compose else INIT) == Exit.OK
+    assert yaml.safe_load(Path("utopia.yaml").read_text()).get("edge", {}).get("https_redirects", False) == is_set

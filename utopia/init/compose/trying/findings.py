@@ -86,6 +86,8 @@ def _note_files(draft: Draft, observed: trial.Observed) -> None:
         draft.note(
             CHECK, "data", f"each restart DELETES {folder.what}, which it wrote in the trial; {advice}", is_danger=True
         )
+    if rest := [*lasting, *unclear][_SHOWN_FOLDERS:]:
+        draft.note(CHECK, "data", written.left_out(rest), is_danger=True)
 
 
 def lines(drafts: Sequence[Draft], result: Result) -> Iterator[str]:

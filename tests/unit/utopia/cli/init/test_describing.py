@@ -489,3 +489,23 @@ def test_the_report_starts_with_its_dangers(monkeypatch):
     expected = ("PASSWORD looks like a secret", "copies .env", "replaces the CMD", "DELETES")
     assert [each for each in expected if each not in found] == []
     assert ("warning:" in first, "DANGER" in rest, "warning: a plain note" in rest) == (False, False, True)
+
+
+@pytest.mark.parametrize(
+    ("main", "is_set"), [(WEB, True), (WORKER, False), (replace(WEB, is_http=False, path=""), False)]
+)
+def test_each_public_application_keeps_its_redirects_on_https(main, is_set, init, monkeypatch):
+    script(monkeypatch, main)
+    app, shown = init()
+    assert (app.edge.https_redirects, "https_redirects" in shown) == (is_set, is_set)
+
+
+def test_a_cut_list_of_written_files_says_so(init, monkeypatch):
+    paths = [*(f"/store{number}/notes.txt" for number in range(9)), *(f"/db{number}/a.db" for number in range(7))]
+    script(monkeypatch, replace(WEB, written=tuple(Written(each, False) for each in paths)))
+    app, shown = init()
+    assert list(app.folders) == [f"/db{number}" for number in range(7)]
+    assert (
+        "the list is cut: each restart also deletes what it wrote in /store5, /store6, /store7 and 1 more"
+        in " ".join(shown.split())
+    )
