@@ -19,7 +19,7 @@ give utopia-data its {{ name }}:
     - show_changes: False
 {%- endfor %}
 
-# Each connection starts a new process, so a change needs no restart.
+# It is read for each connection, so a change needs no restart.
 configure utopia-data:
   file.managed:
     - name: /etc/utopia-data/config.json
@@ -27,7 +27,7 @@ configure utopia-data:
     - template: jinja
     - makedirs: True
     - context: {{ {'flags': flags} | json }}
-{%- for unit in ['utopia-data@.service', 'utopia-data.socket'] %}
+{%- for unit in ['utopia-data.service', 'utopia-data.socket'] %}
 
 write the unit {{ unit }}:
   file.managed:
@@ -37,10 +37,14 @@ write the unit {{ unit }}:
     - context: {{ {'flags': flags, 'folder': folder, 'port': port} | json }}
 {%- endfor %}
 
+remove the unit that started a process for each connection:
+  file.absent:
+    - name: /etc/systemd/system/utopia-data@.service
+
 let systemd know the socket of utopia-data:
   units.reread:
     - name: utopia-data
-    - units: [utopia-data.socket]
+    - units: [utopia-data.socket, utopia-data.service]
 
 listen for requests about data folders:
   units.running:
@@ -48,7 +52,7 @@ listen for requests about data folders:
     - require:
       - pkg: install mesos
       - file: configure utopia-data
-      - file: write the unit utopia-data@.service
+      - file: write the unit utopia-data.service
       - units: let systemd know the socket of utopia-data
     - watch:
       - file: write the unit utopia-data.socket

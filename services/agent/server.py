@@ -1,4 +1,4 @@
-"""Answer one request about `data` folders, or of `utopia exec`. systemd starts this for each connection.
+"""Answer one request about `data` folders, or of `utopia exec`. listener.py accepts the connections.
 
     GET /v1/data?of=TEAM&of=TEAM/NAME    {"folders": [{"app", "bytes", "in_use", "whole"}]}; without `of`, all
                                          and {"former": [...]}, the same with "label", for those that restores set aside
@@ -18,7 +18,9 @@ from __future__ import annotations
 
 import argparse
 import http.client
+import io
 import json
+import re
 import signal
 import socket
 import ssl
@@ -51,6 +53,9 @@ EXEC_PATH = "/v1/exec"
 SILENT_SECONDS = 20.0
 WORK_SECONDS = 3.0  # until the answer. Then sizes are unknown, and a removal continues
 MEASURED_AT_ONCE = 8
+_QUESTION = re.compile(
+    rb"GET (/v1/(?:data|cpu|databases|written)(?:\?[!-~]*)?|/v1/moves/[\w.@/-]+/lost) HTTP/1\.[01]\r\n"
+)
 
 
 @dataclass(frozen=True)
@@ -84,20 +89,75 @@ def main() -> int:
 
 def serve(connection: socket.socket, settings: Settings) -> None:
     """Answer one request, and close the connection. Raise OSError."""
+    connection.settimeout(SILENT_SECONDS)
+    finish(tls_of(settings).wrap_socket(connection, server_side=True), settings)
+
+
+def tls_of(settings: Settings) -> ssl.SSLContext:
+    """Return the context for one connection. Raise OSError."""
     tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=settings.ca)
     tls.load_cert_chain(settings.certificate, settings.key)
     tls.verify_mode = ssl.CERT_OPTIONAL  # a client without one gets an answer that says so
+    return tls
+
+
+def finish(connection: ssl.SSLSocket, settings: Settings, start: bytes = b"") -> None:
+    """Answer a request whose `start` has been read, and close the connection. Raise OSError."""
     connection.settimeout(SILENT_SECONDS)
-    with tls.wrap_socket(connection, server_side=True) as secure:
-        _Handler(secure, settings)
+    with connection:
+        _Handler(connection, settings, start)
+
+
+def is_question(request: bytes, connection: ssl.SSLSocket, settings: Settings) -> bool:
+    """Return whether `answer_to` may answer: it is allowed, and its work is short and can be stopped at any point."""
+    found = _QUESTION.match(request)
+    return bool(found and _is_allowed(connection, settings, "GET", found[1].decode("latin-1")))
+
+
+def answer_to(settings: Callable[[], Settings], request: bytes) -> bytes:
+    """Return the whole answer to a question. Raise OSError."""
+    with socket.socket(socket.AF_UNIX) as unused:
+        return _Question(unused, settings(), request).answer.getvalue()
+
+
+def _is_allowed(connection: ssl.SSLSocket, settings: Settings, method: str, path: str) -> bool:
+    allowed = [] if path.startswith(f"{data_backups.PATH}/") else settings.consoles
+    if data_backups.may(method, path):
+        allowed = [*allowed, *settings.backups]
+    names = (connection.getpeercert() or {}).get("subjectAltName", ())
+    return any(("IP Address", address) in names for address in allowed)
+
+
+class _Continued(io.RawIOBase):
+    """Reads `start`, and then the connection."""
+
+    def __init__(self, start: bytes, connection: socket.socket) -> None:
+        self._start, self._connection = io.BytesIO(start), connection
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> int:
+        return self._start.readinto(buffer) or self._connection.recv_into(buffer)
 
 
 class _Handler(BaseHTTPRequestHandler):
-    def __init__(self, connection: ssl.SSLSocket, settings: Settings) -> None:
-        self._settings = settings
+    def __init__(self, connection: socket.socket, settings: Settings, start: bytes) -> None:
+        self._settings, self._start = settings, start
         self._answered = False
         no_server: Any = None
-        super().__init__(connection, connection.getpeername(), no_server)
+        super().__init__(connection, self._peer(connection), no_server)
+
+    def _peer(self, connection: socket.socket) -> Any:
+        return connection.getpeername()
+
+    def setup(self) -> None:
+        super().setup()
+        self.rfile.close()
+        self.rfile = io.BufferedReader(_Continued(self._start, self.connection))
+
+    def _may(self) -> bool:
+        return _is_allowed(self.connection, self._settings, self.command, self.path)
 
     def do_GET(self) -> None:
         self._for_consoles(self._list)
@@ -113,11 +173,7 @@ class _Handler(BaseHTTPRequestHandler):
 
     def _for_consoles(self, work: Callable[[], None]) -> None:
         is_backup = self.path.startswith(f"{data_backups.PATH}/")
-        allowed = [] if is_backup else self._settings.consoles
-        if data_backups.may(self.command, self.path):
-            allowed = [*allowed, *self._settings.backups]
-        names = (self.connection.getpeercert() or {}).get("subjectAltName", ())
-        if not any(("IP Address", address) in names for address in allowed):
+        if not self._may():
             caller = "the backup service" if is_backup else "a console"
             self._answer(403, {"error": f"this needs the certificate of {caller}"})
             return
@@ -242,6 +298,29 @@ class _Handler(BaseHTTPRequestHandler):
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
+
+
+class _Question(_Handler):
+    """Answers into memory, because several clients may get the answer. `is_question` has checked each of them."""
+
+    def _peer(self, _connection: socket.socket) -> Any:
+        return ("question", 0)
+
+    def setup(self) -> None:
+        self.connection, self.rfile = self.request, io.BytesIO(self._start)
+        self.wfile = self.answer = io.BytesIO()
+
+    def handle(self) -> None:
+        try:
+            super().handle()
+        except OSError as error:  # the answer has it
+            print(error, file=sys.stderr)
+
+    def finish(self) -> None:
+        """Keep the answer open."""
+
+    def _may(self) -> bool:
+        return True
 
 
 def _used(folder: Folder, mounted: list[Path]) -> bool:

@@ -143,7 +143,7 @@ REREAD |= {"/etc/utopia-backup/agents.json"}  # for each backup
 REREAD |= {"/etc/utopia-console/registries.json"}  # for each lookup
 REREAD |= {"/etc/mesos/registries/config.json", "/usr/lib/utopia/docker-with-logins"}  # for each pull
 REREAD |= {"/etc/utopia-console/agents.json", "/etc/utopia-data/config.json"}  # for each request
-REREAD |= {f"/etc/systemd/system/utopia-data{kind}" for kind in (".socket", "@.service")}  # not of the agent itself
+REREAD |= {f"/etc/systemd/system/utopia-data{kind}" for kind in (".socket", ".service")}  # not of the agent itself
 REREAD |= {
     "/usr/lib/utopia/docker-images",
     "/usr/lib/utopia/docker-network",
@@ -170,7 +170,6 @@ def test_a_unit_that_changes_is_read_again(rendered):
         marked = {path for c in chunks if c["fun"] == "marked" for path in c["files"]}
         known = {f"/etc/systemd/system/{unit}" for c in chunks if c["fun"] == "reread" for unit in c["units"]}
         known |= {f"/etc/systemd/system/utopia-hosts{when}.service" for when in ("", "-late")}  # once per boot
-        known |= {"/etc/systemd/system/utopia-data@.service"}  # for each connection
         written = {c["name"] for c in chunks if c["fun"] == "managed" and c["name"].startswith("/etc/systemd/system/")}
         written = {path for path in written if path in marked or path.partition(".d/")[0] not in known}
         assert {path for path in written if path not in marked | known} == set(), node

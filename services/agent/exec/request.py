@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 MOST_BYTES = 64 * 1024
-MOST_SESSIONS = 16  # utopia-data.socket allows more connections, so `utopia data` still works
+MOST_SESSIONS = 16  # listener.py allows more processes, so `utopia data` still works
 
 
 class RefusedError(Exception):
