@@ -371,7 +371,9 @@ def _certificates(cluster: Cluster, used: tuple[Role, ...]) -> Iterator[tuple[st
             later = (role for role in cluster.roles.values() if role.added.get("to") in (BASE_ROLE, *node.roles))
             names += tuple(name for role in later for name in role.names)
             edge = sites.hosts(cluster) if sites.INGRESS in node.roles else ()
-            own = (f"{node.name}.{cluster.domain}", node.name)
+            own: tuple[str, ...] = (f"{node.name}.{cluster.domain}", node.name)
+            if registry.ROLE in node.roles and registry.of(cluster)["push"].startswith("127."):
+                own += (sites.LOOPBACK,)  # unlike Docker, `utopia` verifies a registry on loopback
             yield node.name, _once((*(name.format(domain=cluster.domain) for name in names), *edge, *own))
 
 

@@ -78,3 +78,8 @@ def test_the_console_gets_only_the_logins_that_exist(tmp_path: Path) -> None:
     assert "router" in originals.pillar["console"]["services"]
     assert "router" not in originals.pillar["console"]["logins"], "Bamboo has no login"
     assert "router-api" not in originals.secrets["control-1"]
+
+
+@pytest.mark.parametrize(("env", "has_it"), [("local", True), ("prod", False)])
+def test_a_registry_on_loopback_has_that_name(env, has_it):
+    assert ("localhost" in plan.make(config.load(env)).certificates["admin-1"]) == has_it
