@@ -11,6 +11,11 @@
     0.5.0 secret key, step 2: platform.…/shop/cart is new: …
     0.5.0 frameworks, …/utopia.yaml.labels.utopia-generate is new: "SECRET_KEY"
 
+- changelog: "`init` writes `edge.https_redirects` for each public application"
+  lines: |
+    0.4.0 …utopia.yaml.edge.https_redirects was false, is true
+    0.5.0 …utopia.yaml.edge.https_redirects was false, is true
+
 - changelog: the question about files outside `data` stopped scripts at a terminal
   lines: |
     0.5.0 script at a terminal, step 3: status was 2, is 0
