@@ -55,7 +55,7 @@ def test_warnings_lead_to_a_folder_that_keeps_the_files(local, tmp_path):
         assert b"`data` hides the image's code in /app" in utopia("plan")
 
         define(data="/app/store")
-        eventually(lambda: b"DELETES the database file" in utopia("plan"), 120, "the plan does not warn")
+        eventually(lambda: b"this DELETES notes" in utopia("plan"), 120, "the plan does not warn")
         saved = utopia(*at_risk()["rescue"].partition(" > ")[0].split()[1:])
         with tarfile.open(fileobj=io.BytesIO(saved)) as archive:
             assert "app/store/notes" in archive.getnames()

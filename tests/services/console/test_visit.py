@@ -105,6 +105,15 @@ def test_a_set_and_its_preview_end_with_the_faults(lab, utopia):
         assert "store" not in last
 
 
+def test_the_named_setting_repairs_a_redirect_to_http(lab, utopia):
+    write("shop/forms", "scheme")
+    assert "`edge: {https_redirects: true}`" in utopia("deploy").partition("does not work in a browser")[2]
+    write("shop/forms", "scheme", edge="{https_redirects: true}")
+    shown = utopia("deploy")
+    assert f"GET https://forms.localhost:{lab.https}: 307 to /start, 200" in shown
+    assert "browser" not in shown
+
+
 def test_a_canary_is_visited_after_its_promotion(utopia):
     write("shop/tried")
     utopia("deploy")
