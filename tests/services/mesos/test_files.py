@@ -5,6 +5,7 @@ import sqlite3
 import subprocess
 import uuid
 from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -16,7 +17,10 @@ from bootstrap.artifacts import store as artifacts
 from bootstrap.drivers.docker_cli import docker
 from services.agent.executor.docker import data
 from services.agent.executor.docker.client import DockerClient
-from utopia.client.machine import data_owner
+from utopia.cli.deploy import files as deploy_files
+from utopia.client.machine import as_on_platform, data_owner
+from utopia.client.machine import container as machine_container
+from utopia.model import definition
 from utopia.model.container_files import hidden
 
 keys, platform = data_console.keys, files_console.platform
@@ -152,3 +156,21 @@ def test_an_existing_folder_keeps_its_owner(build, volumes, create, tmp_path, pl
             data_owner.give(container, FOLDERS)
         owners = output(container)
     assert owners == ["0"] * 4
+
+
+@pytest.mark.nightly
+def test_a_laptop_gives_a_container_the_folders_of_files(build, tmp_path):
+    for name in ("site/a", "site/uploads/first", "work/b", "one"):
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text(f"{name}\n")
+    script = "cat /app/a /app/in/one /app/uploads/first /work/b; touch /work/c /app/uploads/d; ! touch /app/e; ls /app"
+    settings = {"name": "cart", "team": "shop", "user": "app", "data": "/app/uploads", "command": ["sh", "-ec", script]}
+    settings["files"] = {"/app": "site", "/app/in/one": "one", "/work": {"source": "work", "writable": True}}
+    app = deploy_files.attached(definition.read(json.dumps(settings), "u", ""), str(tmp_path / "utopia.yaml"))
+    options = as_on_platform.options(app, {})
+    more = [*options.more, "--net=none", "--mount=type=volume,target=/app/uploads,volume-nocopy"]
+    with machine_container.started(build("root"), replace(options, more=more)) as running:
+        assert docker("wait", running.id) == "0"
+        shown = docker("logs", running.id).split()
+    assert shown == ["site/a", "one", "site/uploads/first", "work/b", "a", "in", "uploads"]
+    assert not (tmp_path / "work/c").exists()

@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import datetime
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -117,9 +118,13 @@ class Container:
 @contextmanager
 def started(image: str, options: Options) -> Iterator[Container]:
     """Run a container for the time of the block."""
+    inner = {path: content for path, content in options.files.items() if tree_volumes.holds(options.trees, path)}
+    others = {path: content for path, content in options.files.items() if path not in inner}
+    user = [each for each in options.more if each.startswith("--user=")]
+    add = partial(container_files.copy, files=inner, access=options.access, owned=())
     with (
-        tree_volumes.filled(image, options.trees) as mounts,
-        _started(image, replace(options, more=[*options.more, *mounts])) as container,
+        tree_volumes.filled(image, options.trees, user, add) as mounts,
+        _started(image, replace(options, files=others, more=[*options.more, *mounts])) as container,
     ):
         yield container
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import stat
 import tempfile
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from itertools import islice
 from typing import NamedTuple
@@ -14,7 +14,6 @@ from utopia.base.errors import Exit, UtopiaError
 from utopia.client.machine import archives, container_files, docker, trees
 from utopia.model.container_files.hidden import is_inside
 from utopia.model.definition import Application
-from utopia.model.definition.trees import TOP
 
 _WHAT = "a folder of `files` cannot be copied"
 
@@ -46,16 +45,39 @@ def of(app: Application) -> dict[str, Copy]:
 
 
 @contextmanager
-def filled(image: str, copies: Mapping[str, Copy]) -> Iterator[list[str]]:
-    """Yield the options that mount the copies. They are volumes, because the engine may be on another machine."""
+def filled(
+    image: str, copies: Mapping[str, Copy], user: Sequence[str], add: Callable[[str], None]
+) -> Iterator[list[str]]:
+    """Yield the options that mount the copies. They are volumes, because the engine may be on another machine.
+
+    A read-only volume takes no files, so a container that never starts gets them. `user` has its option, if it needs
+    one, and `add` gets its id, for single files in the copies.
+    """
     with ExitStack() as stack:
-        options = []
-        for path, copy in copies.items():
-            volume = docker.run(["volume", "create"], what=_WHAT).strip()
-            stack.callback(docker.attempt, ["volume", "rm", volume])
-            _fill(image, volume, copy)
-            options.append(f"--volume={volume}:{path}:{'rw' if copy.writable else 'ro'},nocopy")
-        yield options
+        volumes = {}
+        for path in copies:
+            volumes[path] = docker.run(["volume", "create"], what=_WHAT).strip()
+            stack.callback(docker.attempt, ["volume", "rm", volumes[path]])
+        if copies:
+            mounts = [f"--volume={name}:{path}:nocopy" for path, name in volumes.items()]
+            helper = docker.run(
+                ["create", "--pull=never", *user, *mounts, "--entrypoint=/none", image], what=_WHAT
+            ).strip()
+            try:
+                for path, copy in sorted(copies.items()):
+                    _unpack(helper, copy.entries, copy.owner, path)
+                add(helper)
+            finally:
+                docker.attempt(["rm", "--volumes", helper])
+        yield [
+            f"--volume={volumes[path]}:{path}:{'rw' if copy.writable else 'ro'},nocopy" for path, copy in copies.items()
+        ]
+
+
+def holds(copies: Mapping[str, Copy], file: str) -> bool:
+    """Return whether the innermost mount around a file is a copy, and not `data`."""
+    around = [each for path, copy in copies.items() for each in (path, *copy.data) if is_inside(file, each)]
+    return max(around, key=len, default="") in copies
 
 
 def fill_data(container: str, copies: Mapping[str, Copy]) -> None:
@@ -70,16 +92,6 @@ def fill_data(container: str, copies: Mapping[str, Copy]) -> None:
 def _is_empty(container: str, folder: str) -> bool:
     with archives.of(container, folder) as archive:
         return len(list(islice(archive or (), 2))) < 2
-
-
-def _fill(image: str, volume: str, copy: Copy) -> None:
-    """A read-only volume takes no files, so a container that never starts gets them."""
-    words = ["create", "--pull=never", f"--volume={volume}:/{TOP}:nocopy", "--entrypoint=/none", image]
-    helper = docker.run(words, what=_WHAT).strip()
-    try:
-        _unpack(helper, copy.entries, copy.owner, TOP)
-    finally:
-        docker.attempt(["rm", "--volumes", helper])
 
 
 def _unpack(container: str, found: Sequence[trees.Entry], owner: str, top: str) -> None:
