@@ -11,6 +11,7 @@ user: "1000:1000"             # default: that of the image
 hostname: cart                # the container's name for itself
 workdir: /app                 # replaces the image's WORKDIR
 stop_signal: SIGINT           # replaces the image's STOPSIGNAL
+docker_check: false           # Docker does not run the image's HEALTHCHECK beside `health`
 files: {/etc/cart.conf: cart.conf}            # small files from this folder
 
 port: 8080                    # that the application listens on. Without a port, it is a worker and has no host name

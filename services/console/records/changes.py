@@ -232,8 +232,8 @@ def _details(before: Spec, after: Spec, shown: set[str]) -> Iterator[Change]:
     shown = shown | {
         also for name, also in (("data", "place"), ("ports", "port"), ("secrets", "data")) if name in shown
     }
-    if shown & {"entrypoint", "user", "workdir", "hostname", "stop_signal", "data"}:  # Docker's parameters, like `uses`
-        shown.add("uses")
+    if shown & {"entrypoint", "user", "workdir", "hostname", "stop_signal", "docker_check", "data"}:
+        shown.add("uses")  # all of them are parameters of Docker
     for path in sorted((old.keys() | new.keys()) - {INSTANCES, STRATEGY}):
         name, values = _NAMES.get(path, path[-1]), (old.get(path), new.get(path))
         if values[0] != values[1] and path[0] not in _MAPS and name not in shown:

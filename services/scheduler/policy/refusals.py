@@ -31,6 +31,7 @@ HARMLESS = frozenset(
         "init",
         "interactive",
         "label",
+        "no-healthcheck",
         "read-only",
         "shm-size",
         "stop-signal",

@@ -60,7 +60,8 @@ def of(
         seen = (*main.loopback, *filter(None, [main.port])) if main else ()
         named = [int(each) for each in re.findall(r"^[0-9]{1,5}$", attempt.image.variables.get("PORT", ""))]
         _guessed_port(found, next(iter((*seen, *exposed, *named)), None), is_web=reads_port, has_check=bool(check))
-    found.settings = as_written.with_port(found.settings, attempt.image) | ({"health": check} if check else {})
+    found.settings = as_written.with_port(found.settings, attempt.image)
+    found.settings |= {"health": check, "docker_check": False} if check else {}
     volumes = list(main.volumes) if main else _words(stage, "VOLUME", r"(?<![\w}])(/[\w@./+-]*\w)")
     _data(found, attempt, [data] if isinstance(data, str) else list(data), volumes)
     if found.settings.get("private") and not volumes and not data:

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 Json = dict[str, Any]
+WITHOUT_VALUE = "x-without-value"  # our key of a service: the names in its `environment` that got no value
 
 
 class ComposeError(Exception):

@@ -55,8 +55,8 @@ class Application:
 
     # Of messages and the reference, because the fields keep their released order. A new setting needs no entry.
     _ORDER: ClassVar[str] = """project port ports name team owner image build command entrypoint user workdir hostname
-        stop_signal health cpu memory disk instances place update data files routes edge tcp private uses aliases
-        callers config labels secrets release jobs processes backup databases autoscale environments"""
+        stop_signal health docker_check cpu memory disk instances place update data files routes edge tcp private uses
+        aliases callers config labels secrets release jobs processes backup databases autoscale environments"""
 
     _project: ClassVar[Setting] = Setting(
         values.name,
@@ -264,6 +264,9 @@ class Application:
         "The signal that stops the program, such as `SIGINT`. Default: the image's `STOPSIGNAL`, or else `SIGTERM`",
         unset="the default",
         since=(0, 6),
+    )
+    docker_check: bool = setting(
+        values.yes, True, "Let Docker run the image's `HEALTHCHECK`, too. Only `health` has an effect.", since=(0, 6)
     )
 
     @property

@@ -217,6 +217,7 @@ def _identity(app: Application, *, lasting_name: bool) -> list[Json]:
     """Return what replaces settings of the image. Programs such as RabbitMQ find their `data` by the host name."""
     given = {"hostname": app.hostname or (app.name if app.data and lasting_name else ""), "user": app.user}
     given |= {"workdir": app.workdir, "stop-signal": app.stop_signal}
+    given["no-healthcheck"] = "" if app.docker_check else "true"
     return [{"key": key, "value": value} for key, value in given.items() if value]
 
 

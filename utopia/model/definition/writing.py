@@ -20,9 +20,9 @@ Json = Mapping[str, Any]
 _DEFAULTS, _HEALTH, _UPDATE = Application("", ""), Health(), Update()
 _OF_PLATFORM = ("PORT", "BAMBOO_TCP_PORT", BACKUP, SETUP)  # variables that follow from other settings
 # A new setting needs no entry, and comes last.
-_ORDER = """name team owner image build command entrypoint user workdir hostname stop_signal port ports health cpu
-    memory disk instances autoscale place update data files backup routes edge tcp private uses databases aliases
-    callers config secrets release processes jobs labels"""
+_ORDER = """name team owner image build command entrypoint user workdir hostname stop_signal port ports health
+    docker_check cpu memory disk instances autoscale place update data files backup routes edge tcp private uses
+    databases aliases callers config secrets release processes jobs labels"""
 
 
 def text(settings: Json) -> str:

@@ -43,7 +43,7 @@ def connect(drafts: Sequence[Draft]) -> None:
         draft.uses += [by_key[key] for key in draft.take("depends_on")]
         _networks(draft)
     evidence = {draft: _mentions(draft) for draft in drafts}
-    pairs = [(one, other) for one, other in permutations(drafts, 2) if _meet(one, other) and not other.runs_once]
+    pairs = [(one, other) for one, other in permutations(drafts, 2) if meeting(one, other) and not other.runs_once]
     for one, other in pairs:
         addresses = evidence[one][0]
         if named := [name for name in _names(other, one) if name in addresses]:
@@ -63,9 +63,8 @@ def connect(drafts: Sequence[Draft]) -> None:
         _name_hosts(draft, *evidence[draft])
 
 
-def add(draft: Draft, others: Sequence[Draft]) -> None:
-    """Let it call those of the others that share a network with it, under all their names that are still free."""
-    new = [each for each in others if _meet(draft, each)]
+def add(draft: Draft, new: Sequence[Draft]) -> None:
+    """Let it call these, too, under all their names that are still free."""
     draft.uses += new
     taken = {draft.settings.get("hostname", "").lower(), *(each.name for each in draft.uses)}
     aliases = {name: each.name for each in new for name in _names(each, draft)} | draft.settings["aliases"]
@@ -76,15 +75,17 @@ def _may_listen(draft: Draft) -> bool:
     return bool(draft.is_store or "expose" in draft.service or (draft.image.ports and "command" not in draft.service))
 
 
-def _meet(one: Draft, other: Draft) -> bool:
+def meeting(one: Draft, other: Draft) -> set[str]:
+    """Return the networks that both have."""
     left, right = (set(each.service.get("networks") or ["default"]) for each in (one, other))
-    return bool(left & right)
+    return left & right
 
 
 def _names(draft: Draft, caller: Draft) -> list[str]:
     """Return the host names that a service has for a caller."""
     found = [draft.key, draft.take("container_name"), draft.take("hostname")]
-    found += [name for network in draft.take("networks", {}).values() for name in network["aliases"]]
+    networks = draft.take("networks", {})
+    found += [name for key in networks if key in meeting(draft, caller) for name in networks[key]["aliases"]]
     found += [link.partition(":")[2] for link in caller.take("links", ()) if link.partition(":")[0] == draft.key]
     return list(dict.fromkeys(name.lower() for name in found if name and calls.is_host_name(name)))
 

@@ -9,6 +9,7 @@ from pathlib import Path
 from utopia.init.compose.conversion import (
     building,
     calls,
+    everywhere,
     files,
     framework,
     front,
@@ -35,8 +36,8 @@ from utopia.model import definition
 from utopia.model.definition import values
 from utopia.model.definition.items import Item
 
-_ORDER = """image build entrypoint command user workdir hostname stop_signal port ports private tcp edge health cpu
-    memory instances update data databases files uses callers aliases config secrets release labels"""
+_ORDER = """image build entrypoint command user workdir hostname stop_signal port ports private tcp edge health
+    docker_check cpu memory instances update data databases files uses callers aliases config secrets release labels"""
 
 
 def convert(
@@ -100,6 +101,7 @@ def convert(
     keys.mark(drafts)
     for draft in drafts:
         draft.settings["uses"] = list(dict.fromkeys(each.name for each in draft.uses))
+        everywhere.report(draft)
         _check(draft)
     return drafts
 

@@ -40,6 +40,10 @@ def _is_inherited(draft: Draft) -> bool:
 def convert(draft: Draft) -> None:
     """Complete `health`. A service with `port` and without a check gets one of its port, or of a path."""
     check = written(draft)
+    own = draft.service.get("healthcheck", {})
+    is_replaced = check or own.get("disable") or own.get("test")
+    if is_replaced and not draft.runs_once and (docker_check.of(draft.image) or not draft.image.is_known):
+        draft.settings["docker_check"] = False
     if draft.runs_once or not (check or draft.settings["port"]):
         return
     if check:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from utopia.init.compose.conversion import calls
-from utopia.init.compose.conversion.draft import Draft
+from utopia.init.compose.conversion.draft import CHECK, Draft
 
 
 def join(drafts: Sequence[Draft]) -> None:
@@ -18,8 +18,14 @@ def join(drafts: Sequence[Draft]) -> None:
     refused = {each for each in drafts if each.is_refused}
     for draft in drafts:
         known = {draft, *draft.uses}
+        others = [each for each in servers if each not in known and calls.meeting(draft, each)]
         if not draft.is_store:
-            calls.add(draft, [each for each in servers if each not in known])
+            calls.add(draft, others)
+        elif others:
+            draft.note(CHECK, "names", "a known database finds only the services that its settings name")
+        for each in (each for each in draft.uses if not (each.runs_once or calls.meeting(draft, each))):
+            reason = f"unlike in Compose, it can call {each.key} without a common network, because `uses` has it"
+            draft.note(CHECK, "depends_on", reason)
         # An unfinished file must not hold up a service that may never call it.
         later = (each.id for each in draft.uses if place[each] > place[draft] or each in refused - known)
         draft.settings["callers"] = list(dict.fromkeys(later))

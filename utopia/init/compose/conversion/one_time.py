@@ -9,6 +9,7 @@ from utopia.init.compose.conversion.draft import CHECK, Draft
 from utopia.init.compose.conversion.images import Image
 from utopia.init.compose.conversion.seen import Seen
 from utopia.init.compose.project import Json, Project
+from utopia.model import names
 
 _NAME = re.compile(r"(.*[_-])?(migrat(e|ions?|or)|init|setup|seed|create-?buckets?)([_-].*)?", re.IGNORECASE)
 _ALWAYS, _NEVER = ("always", "unless-stopped", "any"), ("no", "none", "false")
@@ -109,6 +110,9 @@ def _join(job: Draft, host: Draft) -> None:
     host.about_sqlite += job.about_sqlite
     host.notes += [note._replace(key=f"{job.key}: {note.key}") for note in job.notes if note not in host.notes]
     host.note(CHECK, job.key, "this service is now `release`, which runs before each new release starts")
+    own = {*mine["config"], *job.secrets, *mine.get("files", ())}
+    if more := [each for each in (*theirs["config"], *host.secrets, *theirs.get("files", ())) if each not in own]:
+        host.note(CHECK, job.key, f"it also gets the variables and files of {host.name}: {names.some(more)}")
     for key in (
         key for key in ("cpu", "hostname", "stop_signal", "update") if key in mine and mine[key] != theirs.get(key)
     ):

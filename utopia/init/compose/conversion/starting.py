@@ -9,6 +9,7 @@ from collections.abc import Sequence
 
 from utopia.init.compose.conversion import docker_check, health
 from utopia.init.compose.conversion.draft import CHECK, LEFT_OUT, REFUSED, Draft
+from utopia.init.compose.project import WITHOUT_VALUE
 from utopia.model import variables
 from utopia.model.definition import references
 from utopia.model.definition.settings import process
@@ -67,6 +68,9 @@ def _variables(draft: Draft) -> list[str]:
             config[name] = template
         elif name not in draft.secrets:
             draft.add_secret(name, value.encode())
+    for name in (name for name in draft.take(WITHOUT_VALUE, ()) if name in draft.image.variables):
+        reason = "it has no value, so Compose removes it. Here the image's value stays, unless `config` has another"
+        draft.note(CHECK, f"environment.{name}", reason)
     return others
 
 
@@ -135,4 +139,7 @@ def _escaped(text: str) -> str:
 
 def _variable_of(draft: Draft, password: bytes) -> str:
     names = (name for name, value in draft.secrets.items() if value == password and name in draft.settings["secrets"])
-    return next(names, "") or draft.add_secret(_own_name(draft, password.decode()) or "COMMAND_PASSWORD", password)
+    if not (name := next(names, "")):
+        name = draft.add_secret(_own_name(draft, password.decode()) or "COMMAND_PASSWORD", password)
+        draft.note(CHECK, f"environment.{name}", "added: this secret holds a password of its other settings")
+    return name

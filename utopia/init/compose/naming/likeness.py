@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from utopia.base import reading_files
 from utopia.init.compose.conversion.draft import Draft
+from utopia.init.compose.project import WITHOUT_VALUE
 from utopia.init.compose.reading import values
 from utopia.model.image_name import ImageName
 
@@ -49,6 +50,8 @@ def of(drafts: Sequence[Draft]) -> Fingerprint:
     project = drafts[0].project
     images = {key: each.get("image", "") for key, each in sorted(project.services.items())}
     services = {key: {**each, "image": ImageName.of(images[key]).repository} for key, each in project.services.items()}
+    for service in services.values():  # stored fingerprints were made without it
+        service.pop(WITHOUT_VALUE, None)
     passwords = {
         each.key: {name: value.hex() for name, value in each.secrets.items() if name not in each.generated}
         for each in drafts

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from utopia.base import reading_files
-from utopia.init.compose.project import ComposeError, Json
+from utopia.init.compose.project import WITHOUT_VALUE, ComposeError, Json
 from utopia.init.compose.reading import compose_yaml, env_files, forms, values
 from utopia.init.compose.reading.interpolation import Interpolation
 
@@ -92,6 +92,7 @@ class Sources:
                 )
         result = forms.without(service, ("env_file",))
         result["environment"] = {name: value for name, value in found.items() if name not in given} | own
+        result |= {WITHOUT_VALUE: empty} if (empty := [name for name in given if name not in own]) else {}
         if "args" in service.get("build", ()):
             result["build"] = service["build"] | {"args": _inherited(service["build"]["args"], variables)}
         return result

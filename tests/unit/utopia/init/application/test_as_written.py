@@ -36,7 +36,7 @@ def init(tmp_path, monkeypatch, settings, engine, capsys):
 def test_the_check_of_the_built_image_is_tried_and_beats_a_guess(init, monkeypatch):
     tried = script(monkeypatch, replace(GUESSED, check=True))
     app, shown = init(Healthcheck=CHECK)
-    assert app.health == tried[0].app.health
+    assert (app.health, app.docker_check) == (tried[0].app.health, False)
     (check,) = definition.marathon(app, "a")["healthChecks"]
     times = [check[key] for key in ("gracePeriodSeconds", "intervalSeconds", "timeoutSeconds")]
     assert (check["command"], times, "the image's HEALTHCHECK" in shown) == ({"value": READY}, [210, 30, 3], True)

@@ -9,7 +9,7 @@ CHOICES = (
     ["owner: Zoë"],
     ["image: redis:7", "build: ..", "build: {dockerfile: a, target: b, args: {A: ''}, secrets: {s: {env: S}}}"],
     ["command: 'a: \"b\" # c'", "command: [a, '', 1.10]", "command: a\nentrypoint: []", "entrypoint: a 'b c'"],
-    ["user: 1:2\nhostname: a.b", "workdir: /a b\nstop_signal: SIGRTMIN+3"],
+    ["user: 1:2\nhostname: a.b", "workdir: /a b\nstop_signal: SIGRTMIN+3\ndocker_check: false"],
     ["files: {/g: ./a, /h: {source: b/c, owner: a, mode: 755}}"],
     [
         "port: 80\nhealth: /\nroutes: a.example.com",

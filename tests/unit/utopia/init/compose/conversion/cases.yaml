@@ -156,6 +156,34 @@ folder-and-signal-are-settings:
   gives:
     moved: {workdir: /srv/my app, stop_signal: SIGINT, update: {stop: 90s}, entrypoint: null, command: null}
     same: {workdir: null, stop_signal: SIGQUIT, update: {stop: 1s}}
+docker-runs-no-replaced-check:
+  files: {Dockerfile: "FROM server\nHEALTHCHECK CMD check || kill 1\n"}
+  services:
+    taken: {build: .}
+    without: {build: ., healthcheck: {disable: true}}
+    unknown: {image: a, healthcheck: {test: [NONE]}}
+    none: {image: server, healthcheck: {test: own}}
+  gives: {taken: {docker_check: false}, without: {docker_check: false}, unknown: {docker_check: false}, none: {docker_check: null}}
+variable-without-a-value:
+  files: {Dockerfile: "FROM server\nENV DEBUG=1 PORT=81\n"}
+  services: {a: {build: ., expose: [80], environment: [DEBUG, OTHER]}}
+  gives: {a: {config: {PORT: "81"}}}
+  notes: [check environment.DEBUG]
+aliases-belong-to-a-network:
+  networks: {front: {}, back: {}}
+  services:
+    api: {image: a, expose: [80], networks: {front: {aliases: [outer]}, back: {aliases: [inner]}}}
+    proxy: {image: b, networks: [front]}
+    apart: {image: c, depends_on: [api]}
+    db: {image: postgres, networks: [back]}
+  gives: {api: {uses: [db]}, proxy: {aliases: {outer: api}}, apart: {aliases: null}, db: {uses: null}}
+  says: {apart: it can call api without a common network, db: a known database finds only}
+release-gets-more-variables:
+  services:
+    web: {image: server, ports: ["80:80"], environment: {A: "1", B: "2"}}
+    migrate: {image: server, command: up, environment: {A: "1"}}
+  gives: {web: {release: [up]}}
+  says: {web: "it also gets the variables and files of web: B"}
 stated-memory:
   files: {my.cnf: "# key_buffer_size = 9G\ninnodb_buffer_pool_size = 3G\n"}
   services:

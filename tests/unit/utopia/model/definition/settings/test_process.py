@@ -1,10 +1,11 @@
-"""`workdir` and `stop_signal` reach Docker."""
+"""`workdir`, `stop_signal` and `docker_check` reach Docker."""
 
 import signal
 import sys
 
 import pytest
 
+from services.scheduler.policy.refusals import HARMLESS
 from utopia.model import definition
 from utopia.model.definition import processes
 from utopia.model.definition.settings import process
@@ -19,6 +20,13 @@ def test_both_become_parameters_also_of_workers():
     for each in (app, processes.worker(app, "mail")):
         parameters = definition.marathon(each, "a")["container"]["docker"]["parameters"]
         assert parameters[1:] == [{"key": "workdir", "value": "/srv/a b"}, {"key": "stop-signal", "value": "SIGINT"}]
+
+
+@pytest.mark.parametrize(("line", "added"), [("", []), ("docker_check: false", ["no-healthcheck"])])
+def test_docker_runs_the_images_check_unless_the_file_says_no(line, added):
+    parameters = definition.marathon(read(line), "a")["container"]["docker"]["parameters"]
+    assert [each["key"] for each in parameters[1:]] == added
+    assert HARMLESS.issuperset(added)
 
 
 @pytest.mark.parametrize(

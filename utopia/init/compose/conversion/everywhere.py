@@ -1,0 +1,16 @@
+"""Name what the platform changes in every container, although no key of the service asks for it."""
+
+from __future__ import annotations
+
+from utopia.init.compose.conversion.draft import CHECK, Draft
+
+
+def report(draft: Draft) -> None:
+    """Add the notes. The report shows each of them once, for all services."""
+    ports = "PORT (the number of `port`), " + ("BAMBOO_TCP_PORT, " if "tcp" in draft.settings else "")
+    draft.note(CHECK, "environment", f"the platform adds {ports}MARATHON_... and MESOS_...")
+    draft.note(CHECK, "init", "an init process starts the program. No program gains rights, so `sudo` fails")
+    if draft.settings["data"]:
+        draft.note(CHECK, "data", "the container's user can write there, also if the image gives the folder to another")
+    missed = "its own names, or those of a service without a port"
+    draft.note(CHECK, "names", f"only `uses`, `aliases` and `hostname` resolve, and they may lack {missed}")
