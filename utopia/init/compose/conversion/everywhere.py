@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from utopia.init.compose.conversion.draft import CHECK, Draft
+from utopia.model.definition import Update
 
 
 def report(draft: Draft) -> None:
@@ -10,6 +11,8 @@ def report(draft: Draft) -> None:
     ports = "PORT (the number of `port`), " + ("BAMBOO_TCP_PORT, " if "tcp" in draft.settings else "")
     draft.note(CHECK, "environment", f"the platform adds {ports}MARATHON_... and MESOS_...")
     draft.note(CHECK, "init", "an init process starts the program. No program gains rights, so `sudo` fails")
+    if "stop" not in draft.settings.get("update", ()):
+        draft.note(CHECK, "stop_grace_period", f"without it, a program has {Update().stop} s to stop, and not 10 s")
     if draft.settings["data"]:
         draft.note(CHECK, "data", "the container's user can write there, also if the image gives the folder to another")
     missed = "its own names, or those of a service without a port"

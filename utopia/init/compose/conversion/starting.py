@@ -19,8 +19,8 @@ def convert(draft: Draft) -> None:
     """Set `config`, `secrets`, `entrypoint`, `command`, `user`, `workdir`, `stop_signal`, `health` and `update`."""
     assigned = _variables(draft)
     _command(draft, assigned)
-    if user := draft.take("user", "").strip(":"):
-        draft.settings["user"] = user
+    if user := draft.take("user", ""):  # an empty part comes from an unset variable, and Docker then takes root
+        draft.settings["user"] = re.sub(r"^:", "0:", user).rstrip(":")
     folder = draft.take("working_dir")
     if folder and not (draft.image.is_known and posixpath.normpath(folder) == draft.image.workdir):
         draft.settings["workdir"] = folder
@@ -98,6 +98,8 @@ def _command(draft: Draft, assigned: Sequence[str]) -> None:
     entrypoint, command = draft.take("entrypoint"), draft.take("command", ())
     if entrypoint == ("",):
         entrypoint = ()
+    if entrypoint == () and not (command := command or draft.image.command):  # Docker runs the CMD alone
+        draft.note(LEFT_OUT, "entrypoint", "the image's CMD is unknown, so its ENTRYPOINT stays; set `command`")
     needs = [*before, *(["command"] if _has_password(draft, (*(entrypoint or ()), *command)) else [])]
     if needs or (draft.runs_once and not command):
         own = draft.image.entrypoint if entrypoint is None else entrypoint

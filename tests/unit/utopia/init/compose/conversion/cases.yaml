@@ -184,6 +184,12 @@ release-gets-more-variables:
     migrate: {image: server, command: up, environment: {A: "1"}}
   gives: {web: {release: [up]}}
   says: {web: "it also gets the variables and files of web: B"}
+empty-entrypoint-and-user:
+  services:
+    known: {image: server, entrypoint: [], user: ":7"}
+    unknown: {image: a, entrypoint: "", user: "7:"}
+  gives: {known: {entrypoint: [], command: [serve], user: "0:7"}, unknown: {entrypoint: null, user: "7"}}
+  notes: [left out entrypoint]
 stated-memory:
   files: {my.cnf: "# key_buffer_size = 9G\ninnodb_buffer_pool_size = 3G\n"}
   services:
