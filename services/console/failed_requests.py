@@ -6,6 +6,7 @@ import orjson
 from aiohttp import hdrs, web
 from aiohttp.typedefs import Handler
 
+from services.console.api.requests import LAST_KNOWN
 from services.console.defects import defect
 from services.console.errors import ConsoleError, Exit
 from services.console.pages import rendering
@@ -36,7 +37,8 @@ def response(request: web.Request, error: ConsoleError) -> web.Response:
     """Return the answer for an error: a page for browsers, JSON for programs."""
     if "text/html" in request.headers.get(hdrs.ACCEPT, ""):
         return rendering.page(request, "error.html", status=error.http, error=error)
-    return web.Response(status=error.http, body=orjson.dumps(error.document()), content_type="application/json")
+    known = request[LAST_KNOWN]() if LAST_KNOWN in request and error.status == Exit.UNREACHABLE else {}
+    return web.Response(status=error.http, body=orjson.dumps(error.document() | known), content_type="application/json")
 
 
 def _http(request: web.Request, error: web.HTTPException) -> ConsoleError:

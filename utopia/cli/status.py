@@ -28,13 +28,25 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     app = "" if args.all and not args.app else context.reported(args, screen)
     members = {} if app else _members(args, screen)
     while True:
-        document, lines, status = _one(console, app) if app else _every(console, members)
+        teams: list[str] = []
+        try:
+            teams = [] if app else console.get("/v1/me")["teams"]
+            document, lines, status = _one(console, app) if app else _every(console, members, teams)
+        except UtopiaError as error:
+            screen.lines(_last_known(error, teams))
+            raise
         screen.json(document)
         if not args.watch:
             screen.lines(lines)
             return status
         screen.page(lines)
         time.sleep(_PAUSE)
+
+
+def _last_known(error: UtopiaError, teams: list[str]) -> list[str]:
+    from utopia.client.screen import reports
+
+    return reports.last_known(error.more["last_known"], teams) if "last_known" in error.more else []
 
 
 def _one(console: Any, app: str) -> tuple[Any, list[str], int]:
@@ -61,11 +73,10 @@ def _members(args: argparse.Namespace, screen: Screen) -> dict[str, str]:
     return found
 
 
-def _every(console: Any, members: dict[str, str]) -> tuple[Any, list[str], int]:
+def _every(console: Any, members: dict[str, str], teams: list[str]) -> tuple[Any, list[str], int]:
     from utopia.client.screen import reports
     from utopia.client.screen import verdict as screen_verdict
 
-    teams = console.get("/v1/me")["teams"]
     listed = console.get("/v1/apps", {"files": ",".join(list(members)[:20]) or "any"})
     apps = [(f"{app['team']}/{app['name']}", app) for app in listed["apps"]]
     queued = {name: each for name, each in listed.get("queued", {}).items() if name.split("/")[0] in teams or not teams}
@@ -88,7 +99,10 @@ def _every(console: Any, members: dict[str, str]) -> tuple[Any, list[str], int]:
 def _of_set(members: dict[str, str], apps: dict[str, Any], queued: dict[str, str]) -> list[str]:
     from utopia.client.screen import layout, reports
 
-    states = {name: app["problem"] or f"{reports.healthy(app)} healthy" for name, app in apps.items()}
+    states = {
+        name: app["problem"] or ("unknown" if "late_sources" in app else f"{reports.healthy(app)} healthy")
+        for name, app in apps.items()
+    }
     states = dict.fromkeys(queued, "waits for its turn") | states
     rows = layout.table([(name, path, states.get(name, "not deployed")) for name, path in members.items()])
     steps = ["next: utopia deploy --all"] if members.keys() - apps.keys() and not members.keys() & queued.keys() else []

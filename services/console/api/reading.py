@@ -11,7 +11,15 @@ from aiohttp import web
 from services.common.accounts.people import belongs
 from services.common.numbers import whole
 from services.console.api import private_logs, streams
-from services.console.api.requests import CONSOLE, PERSON, app_of, shown, shown_application, shown_definition
+from services.console.api.requests import (
+    CONSOLE,
+    LAST_KNOWN,
+    PERSON,
+    app_of,
+    shown,
+    shown_application,
+    shown_definition,
+)
 from services.console.data import exposure as data_exposure
 from services.console.data.at_risk import report as at_risk
 from services.console.errors import ConsoleError, Exit
@@ -19,6 +27,7 @@ from services.console.explain import (
     changed_secrets,
     drained,
     first_release,
+    last_known,
     open_calls,
     refused_calls,
     reports,
@@ -46,18 +55,23 @@ _LONGEST = 31 * 86400  # s; the index keeps lines for a month at most
 
 async def apps(request: web.Request) -> web.Response:
     """List all applications, or those of a team. `queued` has those that wait in a set, with its id."""
-    rows, cores = await asyncio.gather(reports.applications(request.app[CONSOLE]), usage.cores(request.app[CONSOLE]))
+    console, team = request.app[CONSOLE], request.query.get("team")
+    request[LAST_KNOWN] = lambda: last_known.of_all(console, team)
+    rows, cores, known_drains = await asyncio.gather(
+        console.shared.remember(last_known.APPS, lambda: reports.applications(console)),
+        usage.cores(console),
+        drains.known(console),
+    )
     rows = [row | {"cpu_used": cores[key]} if (key := f"{row['team']}/{row['name']}") in cores else row for row in rows]
-    team = request.query.get("team")
-    ending = await waivers.ending(request.app[CONSOLE])
-    waiting = drained.reminders(await drains.known(request.app[CONSOLE]))
+    ending = await waivers.ending(console)
+    waiting = drained.reminders(known_drains)
     ending |= {name: {"reminders": [*ending.get(name, {}).get("reminders", ()), *waiting[name]]} for name in waiting}
     rows = [row | ending.get(f"{row['team']}/{row['name']}", {}) for row in rows]
     rows = [
         row | {"reminders": [*row.get("reminders", ()), *restarts.reminders(row)]} if "exits" in row else row
         for row in rows
     ]
-    queued = await sets.queued(request.app[CONSOLE].store)
+    queued = await sets.queued(console.store)
     queued = {name: each for name, each in queued.items() if team in (None, name.partition("/")[0])}
     rows = [row for row in rows if team in (None, row["team"])]
     rows = await _with_files(request, rows) if "files" in request.query else rows
@@ -67,6 +81,7 @@ async def apps(request: web.Request) -> web.Response:
 async def app(request: web.Request) -> web.Response:
     """Show one application with its instances. Its team also gets `files_at_risk`: lasting files outside `data`."""
     console, name = request.app[CONSOLE], app_of(request)
+    request[LAST_KNOWN] = lambda: last_known.of_one(console, name)
     try:
         document, files = await asyncio.gather(reports.application(console, name), _files(request))
         found = await situation.existing(console, name)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from typing import Any, TypeVar
 
@@ -23,6 +23,8 @@ from utopia.model.definition import Application, storing
 
 CONSOLE = web.AppKey("console", Console)
 PERSON = web.RequestKey("person", Person)  # set by the login, on all paths that need one
+# Returns what a handler adds to its error if a source is slow or away.
+LAST_KNOWN = web.RequestKey[Callable[[], dict[str, Any]]]("last known")
 T = TypeVar("T")
 
 

@@ -6,6 +6,7 @@ import asyncio
 import time
 from collections.abc import Mapping
 from dataclasses import replace
+from functools import partial
 
 from services.console.errors import AwayError
 from services.console.explain import error_rates, restarts, traffic
@@ -19,6 +20,7 @@ from utopia.model.definition import Application, route_options
 
 SECONDS = 1.0  # for each source: `status` must answer without them
 WINDOW = 60  # s of requests that describe the present
+UNREACHED, FAILING = "unreached", "failing"  # keys of their last answers
 _MOST = 50  # applications whose failed requests are counted exactly
 
 
@@ -26,7 +28,8 @@ async def unreached(console: Console) -> Mapping[str, Mapping[str, str]]:
     """Return Marathon's id -> task -> its address, and why an edge cannot connect to it."""
     try:
         async with asyncio.timeout(SECONDS):
-            return await console.shared.get("unreached", lambda: router.unreached(console.router))
+            ask = partial(console.shared.remember, UNREACHED, lambda: router.unreached(console.router))
+            return await console.shared.get(UNREACHED, ask)
     except (AwayError, TimeoutError):
         return {}
 
@@ -77,7 +80,9 @@ async def failing(console: Console) -> dict[str, Requests]:
     """Return TEAM/NAME and the latest requests of each application that fails many of them."""
     try:
         async with asyncio.timeout(SECONDS):
-            return await console.shared.get("failing", lambda: _failing(console))
+            return await console.shared.get(
+                FAILING, partial(console.shared.remember, FAILING, lambda: _failing(console))
+            )
     except (AwayError, TimeoutError):
         return {}
 

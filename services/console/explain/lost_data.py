@@ -6,10 +6,12 @@ from collections.abc import Hashable, Sequence
 from functools import partial
 
 from services.console.errors import ConsoleError
+from services.console.explain import last_known
 from services.console.explain.problem import Problem
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import folders
+from services.console.records.documents import Json
 
 SHORT = "its data folder was lost"
 _SECONDS = 3.0  # `status` must answer without the host
@@ -20,7 +22,7 @@ async def host(console: Console, app: App) -> str:
     """Return the host that reports such a folder, or an empty text. One that does not answer gives no evidence."""
     if not (on := folders.host_of(app)):
         return ""
-    ask = partial(folders.exchange, console, app)
+    ask = partial(console.shared.remember, ("lost data", app.id, on), partial(folders.exchange, console, app))
     try:
         if (await console.shared.within(_SECONDS, _key(app), ask, _KEPT_SECONDS))["lost"]:
             forget(console, app)  # the team can accept the folder at any moment, also through another console
@@ -28,6 +30,13 @@ async def host(console: Console, app: App) -> str:
     except (ConsoleError, TimeoutError):
         return ""
     return ""
+
+
+def missed(console: Console, app: App) -> list[Json]:
+    """Return the loss that the host last reported, if it gives no answer now. Call it after `host`."""
+    on = folders.host_of(app)
+    known = console.shared.missed(("lost data", app.id, on))
+    return [last_known.source(on, known.age, SHORT)] if known and known.value["lost"] else []
 
 
 async def of_database(console: Console, app: App) -> Problem | None:

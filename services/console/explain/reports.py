@@ -17,6 +17,7 @@ from services.console.explain import (
     evidence,
     first_release,
     jobs,
+    last_known,
     lost_data,
     open_calls,
     refused_calls,
@@ -49,19 +50,20 @@ Json = dict[str, Any]
 MOST = 50  # applications whose deployments in Marathon are explained
 
 
-async def applications(console: Console) -> list[Json]:
-    """Return a row for each application. Raise AwayError."""
-    rows: list[Json] = await console.shared.get("rows", lambda: _rows(console))
+async def applications(console: Console, *, hurried: bool = False) -> list[Json]:
+    """Return a row for each application. `hurried`: for a page, which cannot wait for a slow host. Raise AwayError."""
+    rows: list[Json] = await console.shared.get(("rows", hurried), lambda: _rows(console, hurried=hurried))
     return rows
 
 
-async def _rows(console: Console) -> list[Json]:
+async def _rows(console: Console, *, hurried: bool) -> list[Json]:
     documents, deploying, unreached, failing = await asyncio.gather(
         marathon_lists.apps(console),
         running.apps(console.store),
         evidence.unreached(console),
         evidence.failing(console),
     )
+    late = last_known.of_edges(console)
     # A canary may wait for days, and must not hide the problems of the old release.
     ids = {each["id"] for each in documents}
     tried = await asyncio.gather(*(running.read(console.store, name) for name in deploying if id_of(name) in ids))
@@ -78,8 +80,10 @@ async def _rows(console: Console) -> list[Json]:
     rows = status.rows(documents, deploying, time.time(), failed, unreached=unreached, failing=failing)
     if steady:
         rows = [canary.in_state(row | steady.get(f"{row['team']}/{row['name']}", {})) for row in rows]
+    if late:
+        rows = [last_known.in_row(row, late.get(f"{row['team']}/{row['name']}", ())) for row in rows]
     rows = sorted([*rows, *await first_release.rows(console, rows)], key=lambda row: f"{row['team']}/{row['name']}")
-    return await jobs.in_rows(console, await databases.in_rows(console, rows, documents))
+    return await jobs.in_rows(console, await databases.in_rows(console, rows, documents, hurried=hurried), documents)
 
 
 def _failed(releases: Sequence[Release], deployments: Collection[str]) -> bool:
@@ -89,7 +93,8 @@ def _failed(releases: Sequence[Release], deployments: Collection[str]) -> bool:
 
 async def application(console: Console, name: str) -> Json:
     """Return TEAM/NAME with its instances and what it uses. Raise ConsoleError."""
-    known, metrics = await asyncio.gather(state(console, name), use(console, name))
+    asking = console.shared.remember(last_known.key(name), lambda: state(console, name))
+    known, metrics = await asyncio.gather(asking, use(console, name))
     return {**known, "metrics": metrics}
 
 
@@ -136,6 +141,7 @@ async def _state(console: Console, name: str) -> Json:
         running.read(console.store, name),
         evidence.failing(console),
     )
+    late = last_known.of_edges(console).get(name, [])
     attribution = Attribution(console, name)
     numbers = {each.version: await attribution.release(each.version) for each in found.instances}
     live = situation.live_release(found, releases)
@@ -147,9 +153,10 @@ async def _state(console: Console, name: str) -> Json:
     )
     answering = await serving.releases(attribution, found)
     failure = "" if row["deploying"] else serving.failure(found, live, answering)
+    lost_on = await lost_data.host(console, found)
     return {
-        **row,
-        "problem": lost_data.SHORT if await lost_data.host(console, found) else row["problem"] or failure,
+        **last_known.in_row(row, [*late, *(() if lost_on else lost_data.missed(console, found))]),
+        "problem": lost_data.SHORT if lost_on else row["problem"] or failure,
         "failure": failure,
         "serving": answering,
         **({"canary": active.canary} if active and active.canary else {}),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from services.console.explain.last_known import SOURCES, in_row
 from services.console.explain.symptoms.exits import REPEATS
 from services.console.explain.symptoms.worker import ONLY_ERRORS
 from utopia.model.definition.canaries import PROCESS
@@ -19,8 +20,9 @@ def in_state(main: Json, workers: Mapping[str, Json]) -> Json:
     every = {MAIN: main, **workers} if workers else {}
     problems = (f"{name}: {each['problem']}" for name, each in workers.items() if each["problem"])
     instances = [{**row, "process": name} for name, each in every.items() for row in each["instances_list"]]
+    late = [x | {"text": f"{name}: {x['text']}"} for name, each in workers.items() for x in each.get(SOURCES, ())]
     return {
-        **main,
+        **in_row(main, late),
         "problem": main["problem"] or ("" if main["deploying"] else next(problems, "")),
         "processes": [
             {"name": name, **{key: each[key] for key in _ROW if key in each}} for name, each in every.items()

@@ -11,7 +11,7 @@ from services.console import audit
 from services.console.api import private_logs
 from services.console.api.requests import CONSOLE, PERSON, source
 from services.console.errors import ConsoleError, Exit
-from services.console.explain import reports
+from services.console.explain import last_known, reports
 from services.console.logs import stream
 from services.console.logs.lines import Wanted
 from services.console.pages.rendering import page
@@ -29,7 +29,7 @@ async def logs(request: web.Request) -> web.Response:
     """Return the search form with the lines that it finds."""
     console, sections = request.app[CONSOLE], request.app[SECTIONS]
     query = {key: request.query.get(key, "").strip() for key in ("app", "since", "text", "instance", "release")}
-    apps = await sections.get("apps", lambda: reports.applications(console))
+    apps = await sections.get(last_known.APPS, lambda: reports.applications(console, hurried=True))
     lines, follow = None, "follow" in request.query
     if query["app"]:
         wanted, since = _wanted(query), None if follow else _SECONDS.get(query["since"])

@@ -12,7 +12,7 @@ from aiohttp import web
 from services.common.accounts.people import Person
 from services.console.api.requests import CONSOLE, PERSON
 from services.console.errors import ConsoleError
-from services.console.explain import hosts, reports, traffic, trends
+from services.console.explain import hosts, last_known, reports, traffic, trends
 from services.console.pages import charts, paging, session, start
 from services.console.pages.platform import ALERTS_EVERY
 from services.console.pages.rendering import page
@@ -50,7 +50,7 @@ async def overview(request: web.Request) -> web.StreamResponse:
     request[PERSON] = person
     console, sections = request.app[CONSOLE], request.app[SECTIONS]
     apps, requests, deployments, capacity, alerts = await asyncio.gather(
-        sections.get("apps", lambda: reports.applications(console), every=APPS_EVERY),
+        sections.get(last_known.APPS, lambda: reports.applications(console, hurried=True), every=APPS_EVERY),
         sections.get("requests", lambda: traffic.of_all(console), every=REQUESTS_EVERY),
         sections.get("deployments", lambda: running.deployments(console.store)),
         sections.get("capacity", lambda: _capacity(console), every=CAPACITY_EVERY),
@@ -58,6 +58,7 @@ async def overview(request: web.Request) -> web.StreamResponse:
     )
     rows = apps.data or []
     problems = [row for row in rows if row["problem"]]
+    late = [row for row in rows if last_known.SOURCES in row]
     names = [f"{row['team']}/{row['name']}" for row in problems[:EXPLAINED]]
     teams = sorted({row["team"] for row in rows})
     own = [team for team in teams if team in person.teams]
@@ -77,7 +78,8 @@ async def overview(request: web.Request) -> web.StreamResponse:
         refresh=5,
         apps=apps,
         counted={"all": _count(rows), "problems": _count(problems), "found": _count(found)},
-        healthy=all(row["healthy"] == row["instances"] > 0 and not row["failing"] for row in rows),
+        healthy=not late and all(row["healthy"] == row["instances"] > 0 and not row["failing"] for row in rows),
+        late=late[:PROBLEMS],
         requests=requests,
         minutes=traffic.MINUTES,
         problems=problems,

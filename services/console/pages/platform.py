@@ -10,7 +10,7 @@ from typing import Any
 from aiohttp import web
 
 from services.console.api.requests import CONSOLE
-from services.console.errors import AwayError, ConsoleError, Exit
+from services.console.errors import ConsoleError, Exit
 from services.console.explain import contacts
 from services.console.explain import hosts as explained
 from services.console.pages.paging import cut
@@ -18,7 +18,6 @@ from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS, Section
 from services.console.platform import drains, marathon_lists, mesos, router
 from services.console.platform.alerts import alerts as read_alerts
-from services.console.platform.context import Console
 
 Json = dict[str, Any]
 HOSTS_EVERY = 5.0  # s
@@ -52,22 +51,17 @@ async def _hosts(request: web.Request) -> Section:
     async def read() -> list[Json]:
         documents, tasks, known, drained = await asyncio.gather(
             mesos.slaves(console),
-            _tasks(console),
+            sections.get("tasks", lambda: marathon_lists.tasks(console), every=HOSTS_EVERY, seconds=1.0),
             sections.get("contacts", lambda: contacts.last(console), every=CONTACTS_EVERY, seconds=1.0),
             sections.get("drains", lambda: drains.read(console), seconds=1.0),
         )
-        rows = explained.rows(documents, tasks, known.data or {}, time.time(), drained.data)
+        rows = explained.rows(documents, tasks.data, known.data or {}, time.time(), drained.data)
+        if tasks.problem and tasks.data is not None:
+            rows = [row | {"counted_at": tasks.at} for row in rows]
         unsure = {"state": "in contact, drain unknown"} if drained.problem else {}
         return [row | unsure if row["state"] == "active" else row for row in rows]
 
     return await sections.get("hosts", read, every=HOSTS_EVERY)
-
-
-async def _tasks(console: Console) -> list[Json] | None:
-    try:
-        return await marathon_lists.tasks(console)
-    except AwayError:
-        return None
 
 
 async def host(request: web.Request) -> web.Response:

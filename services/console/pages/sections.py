@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Hashable
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from aiohttp import web
@@ -16,7 +16,6 @@ from services.console.errors import AwayError, ConsoleError
 from services.console.platform.shared import Shared
 
 SECONDS = 2.0  # that a page waits for a section
-KEPT = 500  # last answers, to show while their source is away
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,11 +28,10 @@ class Section:
 
 
 class Sections:
-    """Remembers the last answer to each query, and sends a query once for all viewers of the same moment."""
+    """Sends a query once for all viewers of the same moment. A late answer is there for the next refresh."""
 
     def __init__(self, shared: Shared) -> None:
         self._shared = shared
-        self._last: OrderedDict[Hashable, Section] = OrderedDict()
 
     async def get(
         self,
@@ -49,12 +47,13 @@ class Sections:
         `every`: show the last answer to all viewers for so many seconds. Raise ConsoleError if there is nothing to
         show. A defect stops only this section.
         """
-        last = self._last.get(key)
-        if last and time.time() - last.at < every:
-            return last
+        last = self._shared.last(key)
+        if last and last.age < every:
+            return Section(last.value, last.at)
+        asking = partial(self._shared.remember, key, query) if keep else query
         try:
             async with asyncio.timeout(seconds):
-                found = Section(await self._shared.get(("section", key), query), time.time())
+                return Section(await self._shared.get(("section", key), asking), time.time())
         except TimeoutError:
             return self._old(key, f"No answer within {seconds:g} s")
         except AwayError as error:
@@ -63,17 +62,10 @@ class Sections:
             raise
         except Exception as error:
             return self._old(key, defects.defect(error, f"the section {key}").what)
-        if not keep:
-            return found
-        self._last[key] = found
-        self._last.move_to_end(key)
-        if len(self._last) > KEPT:
-            self._last.popitem(last=False)
-        return found
 
     def _old(self, key: Hashable, problem: str) -> Section:
-        last = self._last.get(key)
-        return Section(last.data, last.at, problem) if last else Section(None, time.time(), problem)
+        last = self._shared.last(key)
+        return Section(last.value, last.at, problem) if last else Section(None, time.time(), problem)
 
 
 SECTIONS = web.AppKey("sections", Sections)

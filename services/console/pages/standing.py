@@ -10,7 +10,7 @@ from aiohttp import web
 from services.console.api import private_logs
 from services.console.api.requests import CONSOLE, app_of
 from services.console.errors import ConsoleError
-from services.console.explain import reports
+from services.console.explain import last_known, reports
 from services.console.pages.rendering import page
 from services.console.pages.sections import SECTIONS, Section
 from services.console.records import running
@@ -31,7 +31,7 @@ async def of_existing(request: web.Request) -> Standing:
     for_team = console.settings.private_teams and private_logs.readable(request)
     return Standing(
         *await asyncio.gather(
-            sections.get(("app", name), lambda: reports.state(console, name)),
+            sections.get(last_known.key(name), lambda: reports.state(console, name)),
             sections.get(
                 ("why for the team" if for_team else "why", name),
                 lambda: reports.explanation(console, name, for_team=for_team),

@@ -130,15 +130,15 @@ def short_id(task: str) -> str:
     return found[0][:4] if found else task[-4:]
 
 
-async def read(marathon: Service, app_id: str) -> App | None:
+async def read(marathon: Service, app_id: str, *, patient: bool = False) -> App | None:
     """Return an application, or None if it does not exist. Raise AwayError."""
-    answer = await marathon.request("GET", _path(app_id), query=[*EMBEDS, EXITS])
+    answer = await marathon.request("GET", _path(app_id), query=[*EMBEDS, EXITS], patient=patient)
     return None if answer.status == 404 else parse(_good(marathon, answer)["app"])
 
 
 async def version(marathon: Service, app_id: str, moment: str) -> Json | None:
     """Return a former definition, or None if Marathon has dropped it. Raise AwayError."""
-    answer = await marathon.request("GET", f"{_path(app_id)}/versions/{moment}")
+    answer = await marathon.request("GET", f"{_path(app_id)}/versions/{moment}", patient=True)
     return None if answer.status == 404 else definition_of(_good(marathon, answer))
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from services.console.errors import AwayError
@@ -37,7 +38,7 @@ async def tasks(console: Console) -> list[Json]:
 
 async def app(console: Console, app_id: str) -> App | None:
     """Return an application, or None if it does not exist. Raise AwayError."""
-    return await console.shared.get(("app", app_id), lambda: marathon.read(console.marathon, app_id))
+    return await console.shared.get(("app", app_id), lambda: marathon.read(console.marathon, app_id, patient=True))
 
 
 async def framework(console: Console) -> str:
@@ -49,7 +50,8 @@ async def framework(console: Console) -> str:
 
 
 async def _list(console: Console, path: str, query: list[tuple[str, str]], name: str, part: str = "") -> list[Json]:
-    answer = await console.shared.get(path + part, lambda: console.marathon.request("GET", path, query=query))
+    ask = partial(console.marathon.request, "GET", path, query=query, patient=True)
+    answer = await console.shared.get(path + part, ask)
     if answer.status != 200:
         raise AwayError(console.marathon.name, f"it answered with status {answer.status}")
     return list(answer.document[name])

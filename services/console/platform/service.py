@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import asyncio
 import ssl
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 import aiohttp
@@ -16,6 +17,7 @@ from services.common.streams import next_bytes
 from services.console.errors import AwayError
 
 SECONDS = stretched(5.0)  # for a whole request
+PATIENT_SECONDS = stretched(8.0)  # a request to the console has 10
 CONNECT_SECONDS = stretched(1.0)
 _UNUSED_SECONDS = 17.0  # of a kept connection: autoscaling asks every 15 s, and our servers close it after 20 s
 _SILENCE_SECONDS = stretched(15.0)  # in a stream, which has a heartbeat every 5 s
@@ -56,6 +58,7 @@ class Service:
         at: str = "",
         headers: Mapping[str, str] | None = None,
         repeatable: bool | None = None,
+        patient: bool = False,
     ) -> Answer:
         """Return the answer, whatever its status. Raise AwayError if no endpoint answers in time.
 
@@ -63,7 +66,13 @@ class Service:
 
         A request that may have changed something is sent to the next endpoint only if it was never received.
         `repeatable`: True if a second copy does no harm; False if not even the same endpoint may get one.
+        `patient`: for a GET. After `seconds` the next endpoint is asked, but the slow one can still answer.
         """
+        if patient and self._endpoints:
+            return await self._first(
+                lambda each: self.request("GET", path, query=query, headers=headers, seconds=PATIENT_SECONDS, at=each),
+                seconds,
+            )
         data = None if body is None else orjson.dumps(body)
         reason = "no endpoint is configured"
         for endpoint in (at,) if at else tuple(self._endpoints):
@@ -90,6 +99,24 @@ class Service:
                 self._endpoints.sort(key=lambda other: other != endpoint)
                 return answer
         raise AwayError(self.name, reason)
+
+    async def _first(self, ask: Callable[[str], Awaitable[Answer]], seconds: float) -> Answer:
+        """Return the first answer of any endpoint, and close the other requests. Raise AwayError."""
+        unasked = list(self._endpoints)
+        asked: list[asyncio.Future[Answer]] = []
+        try:
+            while unasked or not all(each.done() for each in asked):
+                if unasked:
+                    asked.append(asyncio.ensure_future(ask(unasked.pop(0))))
+                waiting = [each for each in asked if not each.done()]
+                await asyncio.wait(waiting, timeout=seconds if unasked else None, return_when=asyncio.FIRST_COMPLETED)
+                for each in asked:
+                    if each.done() and not isinstance(each.exception(), AwayError):
+                        return each.result()
+            return asked[-1].result()
+        finally:
+            for each in asked:
+                each.cancel()
 
     async def events(self, path: str) -> AsyncIterator[sse.Event]:
         """Yield server-sent events, from one endpoint after the other. Raise AwayError when the last one has ended."""

@@ -24,7 +24,29 @@ def apps(documents: Sequence[Json]) -> list[str]:
             rows = [(*row[:-1], used, row[-1]) for row, used in zip(rows, cores, strict=True)]
         lines += ["", *layout.table(rows)]
     reminders = [f"warning: {app['team']}/{app['name']}: {t}" for app in documents for t in app.get("reminders", ())]
+    reminders += [f"warning: {app['team']}/{app['name']}: {text}" for app in documents for text in _late(app)]
     return lines[1:] + (["", *reminders] if reminders else [])
+
+
+def last_known(document: Json, teams: Sequence[str] = ()) -> list[str]:
+    """Return what the console knew before a source became slow. `teams`: show only these."""
+    own = [app for app in document["apps"] if app["team"] in teams or not teams]
+    rows = [
+        (f"{app['team']}/{app['name']}", healthy(app), str(app["release"] or "-"), _former_remark(app)) for app in own
+    ]
+    table = layout.table([("application", "served", "release", ""), *rows])
+    return [f"The present state is unknown. Last known, {document['age']} ago:", *table, ""] if rows else []
+
+
+def _former_remark(app: Json) -> str:
+    return str(app["problem"] or app.get("database", {}).get("text") or ("deploying" if app["deploying"] else ""))
+
+
+def _late(app: Json) -> list[str]:
+    return [
+        f"No answer from {each['source']}. Last known, {each['age']} ago: {each['text']}."
+        for each in app.get("late_sources", ())
+    ]
 
 
 def healthy(app: Json) -> str:
@@ -35,7 +57,7 @@ def healthy(app: Json) -> str:
 def _health(app: Json) -> str:
     if (database := app.get("database")) and database["text"]:
         return f"no: {database['text']}" if database["cause"] else "unknown"
-    return f"no: {app['failing']}" if app.get("failing") else healthy(app)
+    return f"no: {app['failing']}" if app.get("failing") else "unknown" if _late(app) else healthy(app)
 
 
 def _of_database(health: Json) -> str:
@@ -69,7 +91,7 @@ def _canary(canary: Json) -> str:
 def one_app(environment: str, app: Json) -> list[str]:
     """Return an application with its metrics and instances."""
     name = f"{app['team']}/{app['name']}"
-    state = f"{healthy(app)} {'running' if app.get('failing') else 'healthy'}"
+    state = f"{healthy(app)} {'running' if app.get('failing') or _late(app) else 'healthy'}"
     if remark := app.get("failing") or (app["healthy"] == app["instances"] and app["problem"]):
         state += f", {remark}"
     if (database := app.get("database")) and database["text"]:
@@ -88,7 +110,9 @@ def one_app(environment: str, app: Json) -> list[str]:
         lines.append("deploying")
     if canary := app.get("canary"):
         lines += [_canary(canary), *(f"  {text}" for text in (canary["text"], f"testers: {canary['url']}") if text)]
-    lines += [f"warning: {text}" for text in app.get("reminders", ())]
+    lines += [
+        f"warning: {text}" for text in (*_late(app), *app.get("reminders", ()), *_late(app.get("files_at_risk", {})))
+    ]
     if exposure := app.get("could_be_lost"):
         lines.append(f"could be lost: {exposure['text']}")
     if processes := app.get("processes"):

@@ -5,10 +5,9 @@ from __future__ import annotations
 import asyncio
 import logging
 import time
-from collections.abc import Mapping
+from collections.abc import Hashable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from functools import partial
 from typing import Any, NamedTuple
 
 import aiohttp
@@ -19,6 +18,7 @@ from services.console.data.agents import EXTRA_SECONDS
 from services.console.errors import ConsoleError
 from services.console.platform import data_service
 from services.console.platform.context import Console
+from services.console.platform.shared import Known
 from services.console.settings import Settings
 from utopia.model.container_files import hidden, written
 
@@ -60,15 +60,29 @@ async def seen(
     async def now() -> float:
         return time.monotonic()
 
+    async def ask() -> dict[str, Seen]:
+        at, found = time.time(), await _asked(console.settings, host, tasks, kept)
+        if not any(each.unknown.endswith(LATE) for each in found.values()):
+            paths = sorted({folder.path for each in found.values() for folder in each.folders})
+            console.shared.store(_last_key(host, tasks, kept), paths, at)
+        return found
+
     began = await console.shared.get((*key, "began"), now, patience.kept)
-    asking = asyncio.ensure_future(
-        console.shared.get(key, partial(_asked, console.settings, host, tasks, kept), patience.kept)
-    )
+    asking = asyncio.ensure_future(console.shared.get(key, ask, patience.kept))
     try:  # a silent host delays only the first viewer
         done, _ = await asyncio.wait([asking], timeout=max(0.02, began + patience.wait - time.monotonic()))
     finally:
         asking.cancel()
     return asking.result() if done else dict.fromkeys(tasks, Seen(unknown=f"{host}: {LATE}"))
+
+
+def last(console: Console, host: str, tasks: Mapping[str, str], kept: tuple[str, ...]) -> Known | None:
+    """Return the paths of the folders in the host's last answer to `seen`."""
+    return console.shared.last(_last_key(host, tasks, kept))
+
+
+def _last_key(host: str, tasks: Mapping[str, str], kept: tuple[str, ...]) -> Hashable:
+    return ("written files", host, tuple(tasks), kept)
 
 
 async def _asked(settings: Settings, host: str, tasks: Mapping[str, str], kept: tuple[str, ...]) -> dict[str, Seen]:

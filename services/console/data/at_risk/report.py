@@ -11,6 +11,7 @@ from typing import NamedTuple
 from services.console.data.agents import EXTRA_SECONDS
 from services.console.data.at_risk import asking, new_data
 from services.console.errors import AwayError
+from services.console.explain import last_known
 from services.console.explain.problem import Problem
 from services.console.platform import marathon_lists
 from services.console.platform.context import Console
@@ -26,6 +27,7 @@ from utopia.model.container_files.written import Folder, is_plain
 from utopia.model.databases import server
 from utopia.model.definition import Application
 from utopia.model.definition.processes import MAIN, most
+from utopia.model.names import some
 
 MOST_INSTANCES = 5  # of each process. They run the same code, and the oldest have written most
 MOST_WARNINGS, _MOST_FOLDERS, _MOST_FILES = 3, 20, 10
@@ -72,11 +74,15 @@ class _Place:
 
 
 class _Observed(NamedTuple):
-    """`places`: the most urgent first. `unknown`: why there may be others. `main`: by the instances' short ids."""
+    """`places`: the most urgent first. `unknown`: why there may be others. `main`: by the instances' short ids.
+
+    `late`: what slow hosts last reported. A plan must not use it.
+    """
 
     places: list[_Place]
     unknown: list[str]
     main: dict[str, asking.Seen]
+    late: Sequence[Json] = ()
 
 
 def _rescue(places: Sequence[_Place], added: Sequence[new_data.Added] = ()) -> str:
@@ -111,10 +117,11 @@ async def of_app(console: Console, name: str, *, is_fresh: bool = False) -> Json
         return {}
     spec, others = await asyncio.gather(specs.of_app(console, app), workers.shown(console, name))
     patience = asking.PLAN if is_fresh else asking.STATUS
-    places, unknown, _ = await _observed(console, spec.application, {MAIN: app, **others}, patience)
+    places, unknown, _, late = await _observed(console, spec.application, {MAIN: app, **others}, patience)
     shown = [each.document() for each in places[:_MOST_FOLDERS]]
     found: Json = {"folders": shown, "rescue": _rescue(places), "unknown": unknown}
     found |= {"more_folders": len(places) - len(shown)} if places[_MOST_FOLDERS:] else {}
+    found |= {last_known.SOURCES: late} if late else {}
     return found if places or unknown else {}
 
 
@@ -172,7 +179,7 @@ async def in_plan(console: Console, plan: Plan, request: Request, document: Json
         return document
     patience = asking.PLAN._replace(wait=min(asking.PLAN.wait, _PLAN_SECONDS - spent) + EXTRA_SECONDS.get())
     before, after = plan.facts.spec.application, plan.draft.spec.application.folders if plan.draft.spec else ()
-    places, unknown, main = await _observed(console, before, _ended(plan, request), patience)
+    places, unknown, main, _ = await _observed(console, before, _ended(plan, request), patience)
     added = new_data.of(before.folders, after, main)
     # The scheduler chooses the instances that a smaller number ends.
     verb = "may delete" if request.kind.scales and plan.draft.instances else "DELETES"
@@ -248,8 +255,16 @@ async def _observed(
         for folder in found.folders:
             place = _Place(folder, name, settings, unchecked=unchecked[name])
             places.setdefault((name, folder.path, folder.kind), place).instances.append(short_id(task))
+    late = [
+        last_known.source(host, known.age, f"files outside `data` were in {some(map(hidden.printable, known.value))}")
+        for (host, tasks), answer in zip(hosts.items(), answers, strict=True)
+        if any(each.unknown.endswith(asking.LATE) for each in answer.values())
+        and (known := asking.last(console, host, tasks, settings.folders))
+        and known.value
+    ]
     return _Observed(
         sorted(places.values(), key=lambda each: each.folder.rank),
         sorted({each.unknown for each in seen.values() if each.unknown}),
         {short_id(task): found for task, found in seen.items() if process_of[task] == MAIN},
+        late,
     )

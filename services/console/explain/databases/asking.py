@@ -16,35 +16,50 @@ from services.console.settings import Settings
 
 KEPT_SECONDS = 4.0  # each request starts a program on the host
 _SECONDS, _WAIT = 6.0, 4.5  # for the request, and for its viewers
-_BRIEF, _RECENT = 1.0, 15.0  # s. Pages cannot wait for a slow host, so they get its last answer while that is recent
+BRIEF, _RECENT = 1.0, 15.0  # s. Pages cannot wait for a slow host, so they get its last answer while that is recent
 
 
-@dataclass
-class _Last:
+@dataclass(frozen=True, slots=True)
+class _Answer:
     at: float = 0
     reports: dict[str, Report] = field(default_factory=dict)
 
+    def aged(self) -> dict[str, Report]:
+        return {name: _older(each, time.monotonic() - self.at) for name, each in self.reports.items()}
 
-async def reports(console: Console, host: str, instances: tuple[str, ...]) -> dict[str, Report]:
-    """Return a report for each TEAM/NAME:TASK."""
 
-    async def new() -> _Last:
-        return _Last()
+async def reports(
+    console: Console, host: str, instances: tuple[str, ...], *, hurried: bool = False
+) -> dict[str, Report]:
+    """Return a report for each TEAM/NAME:TASK. `hurried`: wait only for a moment."""
+    key = ("database reports", instances)
+    known = console.shared.last(key)
+    last: _Answer = known.value if known else _Answer()
 
-    async def renew() -> _Last:
-        last.reports, last.at = await _asked(console.settings, host, instances), time.monotonic()
-        return last
+    async def renew() -> _Answer:
+        asked = await _asked(console.settings, host, instances)
+        return _Answer(time.monotonic(), _after(last, asked))
 
-    found = last = await console.shared.get(("last database reports", instances), new, 600)
-    key, is_recent = ("database reports", instances), last.reports and time.monotonic() - last.at < _RECENT
+    is_recent = last.reports and time.monotonic() - last.at < _RECENT
+    wait = BRIEF if is_recent or hurried else _WAIT
     try:
-        found = await console.shared.within(_BRIEF if is_recent else _WAIT, key, renew, KEPT_SECONDS)
-        if any(each.cause == "recovery" for each in found.reports.values()):
-            console.shared.drop(key)  # `status` often follows a start at once
+        found = await console.shared.within(wait, key, lambda: console.shared.remember(key, renew), KEPT_SECONDS)
     except TimeoutError as error:
-        if not is_recent:
-            return dict.fromkeys(instances, Report(unknown=f"{host}: {data_service.reason(error)}"))
-    return {name: replace(each, age=each.age + time.monotonic() - found.at) for name, each in found.reports.items()}
+        unknown = dict.fromkeys(instances, Report(unknown=f"{host}: {data_service.reason(error)}"))
+        return last.aged() if is_recent else _after(last, unknown)
+    if any(each.cause == "recovery" for each in found.reports.values()):
+        console.shared.drop(key)  # `status` often follows a start at once
+    return found.aged()
+
+
+def _after(last: _Answer, new: dict[str, Report]) -> dict[str, Report]:
+    """Give each unknown report the last one that was known."""
+    known = {name: each.before if each.unknown else each for name, each in last.aged().items()}
+    return {name: replace(each, before=known.get(name)) if each.unknown else each for name, each in new.items()}
+
+
+def _older(report: Report, seconds: float) -> Report:
+    return replace(report, age=report.age + seconds, before=report.before and _older(report.before, seconds))
 
 
 async def _asked(settings: Settings, host: str, instances: tuple[str, ...]) -> dict[str, Report]:

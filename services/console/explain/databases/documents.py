@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Collection, Sequence
 
-from services.console.explain import situation
+from services.console.explain import last_known, situation
 from services.console.explain.databases import advice, health
 from services.console.explain.databases.health import DOWN, HEALTHY, LOST, UNHEALTHY, UNKNOWN, Health
 from services.console.platform.context import Console
@@ -32,10 +32,10 @@ async def listed(console: Console, teams: Collection[str] | None) -> list[Json]:
     return [row | own.get(row["app"], {}) for row in rows]
 
 
-async def in_rows(console: Console, rows: Sequence[Json], apps: Sequence[Json]) -> list[Json]:
+async def in_rows(console: Console, rows: Sequence[Json], apps: Sequence[Json], *, hurried: bool = False) -> list[Json]:
     """Return the rows of all applications. `apps`: Marathon's documents. Raise AwayError."""
     names = [each["id"].strip("/") for each in apps if DATABASE in (each.get("labels") or {})]
-    known = await health.named(console, names, brief=True)
+    known = await health.named(console, names, brief=True, hurried=hurried)
     return [_in_row(row, known[name]) if (name := f"{row['team']}/{row['name']}") in known else row for row in rows]
 
 
@@ -44,6 +44,7 @@ def in_state(state: Json, known: Around) -> Json:
     own, used = known
     if used:
         state = state | {"databases": [_used(each) for each in used]}
+        state = last_known.in_row(state, [late for each in used for late in each.late])
     if own and own.text:
         shown = {"state": f"{'not healthy' if own.cause else UNKNOWN}: {own.text}"}
         state = state | {"instances_list": [x | shown if x["state"] == HEALTHY else x for x in state["instances_list"]]}
@@ -60,7 +61,7 @@ def _in_row(row: Json, found: Health | None) -> Json:
     if found is None:
         return row
     problem = (found.text if found.cause not in ("", DOWN) else "") or row["problem"] or found.kill
-    return row | {
+    return last_known.in_row(row, found.late) | {
         "database": summary(found),
         "healthy": row["healthy"] if found.state == HEALTHY else 0,
         "problem": (row["problem"] or (found.text if found.loss else "")) if row["deploying"] else problem,

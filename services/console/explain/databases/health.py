@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Awaitable, Iterable
 from dataclasses import dataclass
 
-from services.console.explain import lost_data, lost_host
+from services.console.explain import last_known, lost_data, lost_host
 from services.console.explain.databases import asking
 from services.console.explain.databases.report import Report
 from services.console.explain.problem import Problem
@@ -16,6 +16,7 @@ from services.console.platform import drains, marathon_lists
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import specs
+from services.console.records.documents import Json
 from services.console.records.progress import serves
 from utopia.model.databases import server
 from utopia.model.definition.labels import DATABASE
@@ -59,23 +60,39 @@ class Health:
         ago = self.report.killed_ago
         return f"it ran out of memory {short_duration(ago)} ago" if ago is not None and ago < _KILL_SECONDS else ""
 
+    @property
+    def late(self) -> list[Json]:
+        """Return its last known state, if its host gives no report now."""
+        before = self.report.before
+        if self.state != UNKNOWN or before is None or before.outdated:
+            return []
+        text = _verdict(self.app, before)[2] or "it accepted writes"
+        return [last_known.source(self.host, before.age, f"the database {self.server.id}: {text}")]
 
-async def of(console: Console, apps: Iterable[App | None], *, brief: bool = False) -> dict[str, Health]:
-    """Return the health of those applications that are databases, by TEAM/NAME. `brief`: for a list of all."""
+
+async def of(
+    console: Console, apps: Iterable[App | None], *, brief: bool = False, hurried: bool = False
+) -> dict[str, Health]:
+    """Return the health of those applications that are databases, by TEAM/NAME.
+
+    `brief`: for a list of all. `hurried`: for a page with that list.
+    """
     labelled = (app for app in apps if app and DATABASE in app.labels)
     found = [(app, own) for app in labelled if (own := server.of(specs.unrecorded(app).application))]
     if not found:
         return {}
-    reports = asyncio.ensure_future(_reports(console, [app for app, _ in found]))  # noqa: RUF006 - each one awaits it
-    judged = await asyncio.gather(*(_of_one(console, app, own, reports, brief=brief) for app, own in found))
+    reports = asyncio.ensure_future(_reports(console, [app for app, _ in found], hurried=hurried))  # noqa: RUF006 - each one awaits it
+    judged = await asyncio.gather(*(_of_one(console, *each, reports, brief=brief, hurried=hurried) for each in found))
     return {each.app.id.strip("/"): each for each in judged}
 
 
-async def _of_one(console: Console, app: App, own: server.Server, reports: _Reports, *, brief: bool) -> Health:
+async def _of_one(
+    console: Console, app: App, own: server.Server, reports: _Reports, *, brief: bool, hurried: bool
+) -> Health:
     """Query all sources at once: on a dead host, each takes its whole time."""
     known, lost_on, loss = await asyncio.gather(
         reports,
-        _lost_on(console, app, reports, brief=brief),
+        _lost_within(console, app, asking.BRIEF) if hurried else _lost_on(console, app, reports, brief=brief),
         lost_host.problem(console, app) if app.wanted and not brief else asyncio.sleep(0),
     )
     report = known.get(app.id[1:], Report())
@@ -88,17 +105,23 @@ async def _of_one(console: Console, app: App, own: server.Server, reports: _Repo
     return Health(app, own, host, report, *_verdict(app, report))
 
 
-async def named(console: Console, names: Iterable[str], *, brief: bool = False) -> dict[str, Health]:
+async def named(
+    console: Console, names: Iterable[str], *, brief: bool = False, hurried: bool = False
+) -> dict[str, Health]:
     """Return `of` these TEAM/NAME. Raise AwayError."""
     apps = await asyncio.gather(*(marathon_lists.app(console, f"/{name}") for name in names))
-    return await of(console, apps, brief=brief)
+    return await of(console, apps, brief=brief, hurried=hurried)
 
 
 async def _lost_on(console: Console, app: App, reports: _Reports, *, brief: bool) -> str:
     """Keep a dead host from delaying a list. Without a report, its database is not called healthy anyway."""
     report = (await reports).get(app.id[1:]) if brief else None
+    return await _lost_within(console, app, _BRIEF if brief and (report is None or report.unknown) else None)
+
+
+async def _lost_within(console: Console, app: App, seconds: float | None) -> str:
     try:
-        async with asyncio.timeout(_BRIEF if brief and (report is None or report.unknown) else None):
+        async with asyncio.timeout(seconds):
             return await lost_data.host(console, app)
     except TimeoutError:
         return ""
@@ -118,17 +141,17 @@ def _verdict(app: App, report: Report) -> tuple[str, str, str]:
     return (UNKNOWN if unknown else HEALTHY), "", unknown
 
 
-async def _reports(console: Console, apps: Iterable[App]) -> dict[str, Report]:
+async def _reports(console: Console, apps: Iterable[App], *, hurried: bool) -> dict[str, Report]:
     hosts = defaultdict(list)
     for app in sorted(apps, key=lambda each: each.id):
         if instance := next((each for each in app.instances if each.running), None):
             hosts[instance.host].append(f"{app.id.strip('/')}:{instance.id}")
     parts = [(host, own[at : at + _AT_ONCE]) for host, own in hosts.items() for at in range(0, len(own), _AT_ONCE)]
-    answers = await asyncio.gather(*(asking.reports(console, host, tuple(own)) for host, own in parts))
+    answers = await asyncio.gather(*(asking.reports(console, host, tuple(own), hurried=hurried) for host, own in parts))
     return {name.partition(":")[0]: _fresh(report) for answer in answers for name, report in answer.items()}
 
 
 def _fresh(report: Report) -> Report:
     if report.age <= OLDEST:
         return report
-    return Report(unknown=f"its last report is {duration(report.age)} old", free=report.free)
+    return Report(unknown=f"its last report is {duration(report.age)} old", free=report.free, before=report.before)

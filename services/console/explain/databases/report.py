@@ -16,7 +16,10 @@ _FOLDER = re.compile(r"[0-9][0-9.]{0,8}_[0-9x-]{1,30}")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Report:
-    """`unknown`: why there is no answer. `outdated`: `image` or `platform`, if that has no probe. Ages are seconds."""
+    """`unknown`: why there is no answer. `outdated`: `image` or `platform`, if that has no probe. Ages are seconds.
+
+    `before`: the last report, while the host gives none.
+    """
 
     unknown: str = ""
     outdated: str = ""
@@ -30,6 +33,7 @@ class Report:
     most_connections: float | None = None
     former: tuple[str, ...] = ()
     slow: tuple[Json, ...] = ()
+    before: Report | None = None
 
 
 def parse(answer: Json) -> Report:

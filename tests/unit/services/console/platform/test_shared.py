@@ -6,7 +6,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from services.console.platform.shared import Shared
+from services.console.errors import AwayError, ConsoleError, Exit
+from services.console.platform.shared import REMEMBERED, Shared
 
 
 class Source:
@@ -82,3 +83,47 @@ def test_the_time_for_a_silent_source_is_spent_once(monkeypatch):
             await shared.within(3600, "host", silent, 9000)
 
     asyncio.run(twice())
+
+
+def test_an_answer_is_remembered_after_its_viewer_has_left() -> None:
+    async def body() -> None:
+        shared, answer = Shared(), asyncio.get_running_loop().create_future()
+        with pytest.raises(TimeoutError):
+            await asyncio.wait_for(shared.remember("a", lambda: answer), 0.01)
+        assert shared.last("a") is None
+        left = time.time()
+        answer.set_result("late")
+        await asyncio.gather(*asyncio.all_tasks() - {asyncio.current_task()})
+        known = shared.last("a")
+        assert known
+        assert (known.value, known.at < left, shared.missed("a")) == ("late", True, None)
+
+    asyncio.run(body())
+
+
+def test_silence_keeps_the_last_answer_and_a_refusal_ends_it() -> None:
+    async def body() -> None:
+        shared = Shared()
+        await shared.remember("a", Source().ask)
+        with pytest.raises(AwayError):
+            await shared.remember("a", Source(AwayError("Marathon", "")).ask)
+        assert (missed := shared.missed("a"))
+        assert missed.value == 1
+        await shared.remember("a", Source().ask)
+        assert shared.missed("a") is None
+        with pytest.raises(ConsoleError):
+            await shared.remember("a", Source(ConsoleError("it does not exist", status=Exit.INVALID, http=404)).ask)
+        assert shared.last("a") is None
+
+    asyncio.run(body())
+
+
+def test_last_answers_are_limited_and_the_newest_that_people_watch_stays() -> None:
+    shared = Shared()
+    shared.store("watched", "new", 2)
+    shared.store("watched", "old", 1)
+    for number in range(2 * REMEMBERED):
+        shared.store(number, "", 3)
+        assert (known := shared.last("watched"))
+    assert known.value == "new"
+    assert sum(shared.last(number) is not None for number in range(2 * REMEMBERED)) == REMEMBERED - 1

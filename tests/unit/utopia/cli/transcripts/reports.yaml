@@ -22,6 +22,26 @@ transcripts:
 
       1 problem: shop/mail
 
+  - title: the last known state while the scheduler is away
+    command: status -e prod
+    console:
+      - GET /v1/me: {name: dev1, teams: [shop], operator: false}
+      - GET /v1/apps?files=any:
+          http: 503
+          error: {status: 7, what: Marathon does not answer}
+          last_known:
+            seconds: 40
+            age: 40 s
+            apps: [*cart, {<<: *cart, name: mail, healthy: 0, problem: it restarts}, {<<: *cart, team: other}]
+    status: 7
+    screen: |
+      The present state is unknown. Last known, 40 s ago:
+      application   served   release
+      shop/cart     6 of 6   45
+      shop/mail     0 of 6   45        it restarts
+
+      error: Marathon does not answer
+
   - title: the cores of all applications
     command: status -e prod
     console:

@@ -307,3 +307,27 @@ def test_a_silent_agent_is_asked_once_and_delays_only_the_first_viewer(platform)
     assert answers == [{"t": asking.Seen(unknown="agent-1: no answer in time")}] * 4
     limits = [call.kwargs["timeout"] for call in wait.call_args_list if "timeout" in call.kwargs]
     assert limits[1:] == [0.02] * 3
+
+
+def test_only_the_status_has_the_last_known_files_of_a_slow_host(platform, written, monkeypatch):
+    async def late(_settings, host, tasks, _kept):
+        return dict.fromkeys(tasks, asking.Seen(unknown=f"{host}: {asking.LATE}"))
+
+    platform.run("5d3e")
+    assert "late_sources" not in platform.status()["files_at_risk"]
+    monkeypatch.setattr(asking, "_asked", late)
+    files = platform.status()["files_at_risk"]
+    [known] = files.pop("late_sources")
+    assert files == {"folders": [], "rescue": "", "unknown": ["agent-1: no answer in time"]}
+    assert (known["source"], known["text"]) == ("agent-1", "files outside `data` were in /app")
+    assert "were in /app" in platform.page("/apps/shop/cart")
+    assert "were in" not in str(platform.status(STRANGER)) + platform.page("/apps/shop/cart", STRANGER)
+    plan = platform.planned("restart")
+    assert (plan["may_delete_files"], "deletes_files" in plan) == (True, False)
+
+
+def test_the_page_of_a_plan_starts_with_its_dangers(platform, written):
+    platform.run("5d3e")
+    page = platform.page("/apps/shop/cart/restart")
+    assert page.count("this DELETES") == 1
+    assert page.index("<strong>DANGER</strong> this DELETES") < page.index('<dl class="facts">')

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 from clients.browser import ask, login
@@ -85,7 +86,8 @@ def test_each_cause_of_the_image(shop, cause):
         {"error": "Docker does not answer"},
     ],
 )
-def test_an_old_or_invalid_answer_is_unknown(shop, answer):
+def test_an_old_or_invalid_answer_is_unknown(shop, answer, monkeypatch):
+    monkeypatch.setattr(asking, "time", SimpleNamespace(monotonic=lambda: 0.0))  # all texts must name the same age
     check_everywhere(shop(answer), "unknown", "")
 
 
