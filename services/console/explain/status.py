@@ -89,16 +89,15 @@ def _row(
         "why": app.labels.get("UTOPIA_WHY", ""),
         "age": "" if since is None else short_duration(since),
         "deploying": deploying,
-        "problem": "" if deploying else _problem(app, serving, now, failures, starts=starts),
+        "problem": "" if deploying else _problem(app, serving, wanted, now, failures, starts=starts),
         "failing": failures,
-        **({"exits": asdict(app.exits)} if restarts.keeps_exiting(app) else {}),
+        **({"exits": asdict(app.exits)} if app.exits.count and restarts.keeps_exiting(app) else {}),
     }
 
 
-def _problem(app: App, serving: int, now: float, failures: str, *, starts: bool) -> str:
+def _problem(app: App, serving: int, wanted: int, now: float, failures: str, *, starts: bool) -> str:
     if writers := risks.writers(app):
         return f"{writers} instances write to one data folder"
-    wanted = app.wanted
     if serving < wanted and not (serving and autoscaled.is_scaling(app)):  # that lasts `update.patience` at most
         unhealthy = "still starting" if starts else "not healthy"
         return f"{wanted - serving} of {wanted} {unhealthy if app.checked else 'not running'}"

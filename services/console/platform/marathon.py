@@ -213,9 +213,13 @@ async def abandon(marathon: Service, deployment: str) -> None:
         _good(marathon, answer)
 
 
+_NO_EXITS = Exits()
+
+
 def parse(document: Mapping[str, Any]) -> App:
     """Return an application from an answer of Marathon."""
-    tasks = [task for task in document.get("tasks") or () if task.get("state") not in GONE]
+    every = document.get("tasks") or ()
+    tasks = [task for task in every if task.get("state") not in GONE]
     info = document.get("versionInfo") or {}
     failure, exits = document.get("lastTaskFailure"), document.get("exits")
     return App(
@@ -224,12 +228,12 @@ def parse(document: Mapping[str, Any]) -> App:
         version=document["version"],
         config_version=info.get("lastConfigChangeAt") or document["version"],
         instances=tuple(_instance(task) for task in tasks),
-        stopping=len(document.get("tasks") or ()) - len(tasks),
-        leaving=tuple(task["id"] for task in document.get("tasks") or () if task.get("state") in GONE),
+        stopping=len(every) - len(tasks),
+        leaving=tuple(task["id"] for task in every if task.get("state") in GONE),
         deployments=tuple(each["id"] for each in document.get("deployments") or ()),
         failure=_failure(failure) if failure else None,
         labels=document.get("labels") or {},
-        exits=Exits(exits["count"], exits["seconds"], exits["last"]) if exits else Exits(),
+        exits=Exits(exits["count"], exits["seconds"], exits["last"]) if exits else _NO_EXITS,
     )
 
 
