@@ -190,6 +190,9 @@ def _file(draft: Draft, mount: Mount) -> None:
         draft.note(REFUSED, key, "`data` keeps folders, not single files; mount the folder of this file")
     elif os.path.lexists(source) and _is_copied(draft, source, mount.target):
         draft.note(LEFT_OUT, key, "the Dockerfile copies this file into the image; changes are lost at a restart")
+    elif not os.path.lexists(source) and source.is_relative_to(draft.project.folder):
+        what = f"the file {draft.relative(source)} is missing, so Compose mounts an empty folder"
+        draft.note(REFUSED, key, f"{what}. Create it; or, if the service needs none, only remove .draft")
     else:
         files.add(draft, key, source, mount.target)
         if not mount.read_only and not _READ_PLACE.fullmatch(mount.target):

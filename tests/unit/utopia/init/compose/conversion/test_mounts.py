@@ -92,3 +92,10 @@ def test_a_folder_beside_the_project(convert, count, words):
     files = {f"../src/{n}.php": "a" for n in range(count)}
     (draft,) = convert({"services": {"a": {"image": "a", "volumes": ["../src:/www"]}}, "files": files})
     assert (words in said(draft), draft.is_refused) == (True, count > 1)
+
+
+def test_a_missing_file_has_one_line_with_both_ways_out(convert):
+    (draft,) = convert({"services": {"a": {"image": "a", "volumes": ["./config.php:/www/config.php"]}}})
+    (note,) = (each for each in draft.notes if each.key == "volumes /www/config.php")
+    assert (note.kind, note.reason.endswith("only remove .draft")) == ("refused", True)
+    assert not application(draft).files
