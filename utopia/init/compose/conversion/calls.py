@@ -63,8 +63,9 @@ def connect(drafts: Sequence[Draft]) -> None:
         _name_hosts(draft, *evidence[draft])
 
 
-def add(draft: Draft, new: Sequence[Draft]) -> None:
-    """Let it call these, too, under all their names that are still free."""
+def add(draft: Draft, others: Sequence[Draft]) -> None:
+    """Let it call those of the others that share a network with it, under all their names that are still free."""
+    new = [each for each in others if meeting(draft, each)]
     draft.uses += new
     taken = {draft.settings.get("hostname", "").lower(), *(each.name for each in draft.uses)}
     aliases = {name: each.name for each in new for name in _names(each, draft)} | draft.settings["aliases"]
