@@ -35,6 +35,14 @@ _NAMES = {
     "redis": re.compile(r"redis|valkey", re.I),
 }
 _PASSWORD_IN_URL = re.compile(r"(://[^\s:/@]{0,100}:)[^\s/@]{1,200}@")
+_FRAME = re.compile(r"\s+(at \S|from \S+:\d|\.\.\. \d+ (more|common frames))|(PHP +)?#\d+ ")
+
+
+def last(log: Sequence[str], count: int) -> tuple[str, ...]:
+    """Return the end of a log. Most languages print the cause before a long stack trace, so only its top counts."""
+    lines = [line for line in log if line.strip()]
+    pairs = zip(["", *lines], lines, strict=False)
+    return tuple(line for before, line in pairs if not (_FRAME.match(before) and _FRAME.match(line)))[-count:]
 
 
 def engine_in(text: str) -> str:

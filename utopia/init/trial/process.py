@@ -226,7 +226,7 @@ class Process:
             self._note(f"which files it writes is unknown: {(error.what, *error.lines)[-1]}")
         output = docker.start(["logs", f"--tail={_LOG_LINES}", running.id]).communicate()[0]  # both streams in order
         log = logs.hidden(redrawing.of(output), logs.secret_texts(subject.secrets, self._variables))
-        lines = tuple(line for line in log if line.strip())[-_SHOWN_LINES:]
+        lines = logs.last(log, _SHOWN_LINES)
         outside = "" if self._is_online else logs.outside(log)
         if failure := start_failure.of(running.id, self._seen.exit_status, lines):
             self._set(cause=failure.cause, remedy=failure.step)

@@ -69,3 +69,11 @@ def test_long_lines_are_read_quickly():
 
     long = [each * 100_000 for each in ("A_", "1.", "lookup ", "://a")] * 10
     assert relative_cost(partial(read, long), partial(read, ["word " * 100] * 40)) < 10
+
+
+@pytest.mark.parametrize(
+    "frame",
+    ["\tfrom /gems/rack/server.rb:379:in `start'", "\tat a.B.run(B.java:1)", "    at f (/a.js:1:2)", "#0 a.php(3)"],
+)
+def test_a_stack_trace_does_not_push_the_cause_out(frame):
+    assert logs.last(["start", "the cause", "", *[frame] * 40, "end"], 3) == ("the cause", frame, "end")
