@@ -177,7 +177,8 @@ def _data(found: Conclusions, attempt: Attempt, folders: list[str], volumes: lis
         advice = "use `databases` or a file service" if has_workers else folder.advice(folders)
         found.notes.append(dangers.marked(f"{before}each restart DELETES {folder.what}, which the trial saw; {advice}"))
     named = [*folders, *(each for folder in lasting for each in folder.files)]
-    if unknown := written.unclear(paths, named, attempt.layout):
+    spelled = [each.spelled for process in observed for each in process.written]
+    if unknown := written.unclear(spelled, named, attempt.layout):
         listed = "; ".join(each.what for each in unknown[:_SHOWN_FOLDERS])
         advice = "use `databases`" if has_workers else unknown[0].advice(folders)
         found.notes.append(dangers.marked(f"it wrote {listed}. Each restart deletes them; if they matter, {advice}"))

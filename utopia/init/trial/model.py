@@ -48,6 +48,11 @@ class Written:
     is_folder: bool = False
     volume: str = ""
 
+    @property
+    def spelled(self) -> str:
+        """Return the path, with a slash after a folder."""
+        return self.path + "/" * self.is_folder
+
 
 @dataclass(frozen=True, slots=True)
 class Want:

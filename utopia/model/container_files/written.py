@@ -73,7 +73,7 @@ class Folder(NamedTuple):
         if self.kind == "database":
             others = f" and {more} more file{'s' * (more > 1)}" if more else ""
             return f"the database file {printable(self.files[0])}{others}"
-        names = listed([posixpath.relpath(each, self.path) for each in self.files if each != self.path])
+        names = listed([posixpath.relpath(each, self.path) for each in self.files if each.rstrip("/") != self.path])
         return f"{self.kind} in {printable(self.path)}" + (names and f" ({names})")
 
     @property
@@ -183,7 +183,10 @@ def folders(files: Iterable[File], kept: Collection[str] = (), image: Layout | N
 
 
 def unclear(paths: Iterable[str], kept: Collection[str] = (), image: Layout | None = None) -> list[Folder]:
-    """Return the folders with unknown files that a start wrote. Each may be an empty store, or a generated key."""
+    """Return the folders with unknown files that a start wrote. Each may be an empty store, or a generated key.
+
+    The path of an empty folder ends with a slash, so that the advice names it, and not the folder above.
+    """
     files = (File(each, only_at_start=is_asset(each)) for each in paths)
     return [each for each in folders(files, kept, image) if each.kind == "files"]
 

@@ -79,7 +79,7 @@ def _note_files(draft: Draft, observed: trial.Observed) -> None:
     kept, image = [*data, *trees.read_only(draft)], mounts.layout(draft)
     lasting = written.folders(paths, kept, image)
     kept += [each for folder in lasting for each in folder.files]
-    unclear = written.unclear((each.path for each in observed.written), kept, image)
+    unclear = written.unclear((each.spelled for each in observed.written), kept, image)
     for folder in [*lasting, *unclear][:_SHOWN_FOLDERS]:
         advice = folder.advice(data) if draft.settings.get("instances", 1) <= 1 else "use a database or a file service"
         advice = advice if folder in lasting else f"if they matter, {advice}"

@@ -107,3 +107,8 @@ def test_any_names_give_short_plain_text_and_lose_no_file():
             assert len(text) < 400
             assert all(is_inside(file, each.path) for file in each.files)
             assert "`x`" not in each.advice()
+
+
+def test_the_advice_for_a_new_empty_folder_names_that_folder():
+    (folder,) = unclear(["/app/pastes/"], image=APP)
+    assert (folder.what, folder.advice()) == ("files in /app/pastes", "set `data: /app/pastes`")
