@@ -13,7 +13,7 @@ def report(draft: Draft) -> None:
     draft.note(CHECK, "init", "an init process starts the program. No program gains rights, so `sudo` fails")
     if "stop" not in draft.settings.get("update", ()):
         draft.note(CHECK, "stop_grace_period", f"without it, a program has {Update().stop} s to stop, and not 10 s")
-    if draft.settings["data"]:
-        draft.note(CHECK, "data", "the container's user can write there, also if the image gives the folder to another")
+    if draft.settings["data"] or draft.unkept:
+        draft.note(CHECK, "volumes", "the container's user can write to each writable one, whoever owned it in Compose")
     missed = "its own names, or those of a service without a port"
     draft.note(CHECK, "names", f"only `uses`, `aliases` and `hostname` resolve, and they may lack {missed}")
