@@ -79,6 +79,7 @@ PARTS = {
         "applications/secrets",
         local=True,
     ),
+    "nightly-local-compose": _e2e("applications/compose", "applications/compose_reference", local=True),
     "nightly-local-damage": _e2e("faults/damage", local=True),
     "nightly-local-faults": _e2e("faults/faults", "logs/logs", "alerts/monitoring", "faults/outages", local=True),
     "nightly-local-machines": _e2e(

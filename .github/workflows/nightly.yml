@@ -39,6 +39,7 @@ jobs:
           - nightly-services-rest
           - nightly-local-releases
           - nightly-local-tasks
+          - nightly-local-compose
           - nightly-local-damage
           - nightly-local-faults
           - nightly-local-machines
