@@ -18,7 +18,9 @@ APPS = {app.id: app for app in (definition.read(file.read_text(), str(file), "")
 @pytest.mark.parametrize("file", FILES, ids=lambda file: str(file.parent.relative_to(EXAMPLES)))
 def test_folders_are_complete(file):
     assert definition.check(file.read_text(), str(file)) == []
-    assert (file.parent / "Dockerfile").read_text().count("FROM $REGISTRY/base/debian\n") == 1
+    dockerfile = (file.parent / "Dockerfile").read_text()
+    images, stages = re.findall(r"(?m)^FROM (\S+)", dockerfile), re.findall(r"(?m)^FROM \S+ AS (\S+)", dockerfile)
+    assert set(images) - set(stages) == {"$REGISTRY/base/debian"}
     folder = EXAMPLES / file.relative_to(EXAMPLES).parts[0]
     assert "utopia deploy" in (folder / "README.md").read_text()
 

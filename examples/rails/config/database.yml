@@ -1,0 +1,4 @@
+---
+# Rails takes the rest from DATABASE_URL.
+production:
+  adapter: postgresql
