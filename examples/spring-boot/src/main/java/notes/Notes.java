@@ -10,6 +10,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseBody;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 
 @SpringBootApplication
 @Controller
@@ -34,7 +35,8 @@ public class Notes {
     String add(@RequestParam String text, RedirectAttributes next) {
         database.sql("INSERT INTO notes (text) VALUES (?)").param(text).update();
         next.addFlashAttribute("notice", "Saved.");
-        return "redirect:/";
+        // Spring builds this address from the forwarding headers, like that of a link in a mail.
+        return "redirect:" + ServletUriComponentsBuilder.fromCurrentContextPath().path("/").toUriString();
     }
 
     @GetMapping("/health")
