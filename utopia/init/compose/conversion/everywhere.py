@@ -15,5 +15,5 @@ def report(draft: Draft) -> None:
         draft.note(CHECK, "stop_grace_period", f"without it, a program has {Update().stop} s to stop, and not 10 s")
     if draft.settings["data"] or draft.unkept:
         draft.note(CHECK, "volumes", "the container's user can write to each writable one, whoever owned it in Compose")
-    missed = "its own names, or those of a service without a port"
-    draft.note(CHECK, "names", f"only `uses`, `aliases` and `hostname` resolve, and they may lack {missed}")
+    missed = "A service's own name, and that of a service without a port, may be missing there"
+    draft.note(CHECK, "names", f"only `uses`, `aliases` and `hostname` resolve. {missed}")
