@@ -121,7 +121,8 @@ body previews.seconds: From now until the platform deletes the preview; at most 
 body deployments.left: "For plans in a row: `capacity.left` of the plan before, or `{}` for the first one. It has the
   free resources of hosts, and the quota that each TEAM/NAME takes."
 body deployments.expected_secrets: "For the plan of `deploy`: secrets that you will set before the start."
-body deployments.folders: "For `deploy`: the digest of each folder in `files`, by its path in the container. Its image is in `TEAM/NAME/utopia-files`."
+body deployments.folders: >-
+  For `deploy`: the digest of each folder in `files`, by its path in the container. Its image is in `TEAM/NAME/utopia-files`.
 body deployments.files: "For `deploy`: the content of each source in `files` of utopia.yaml, in base64."
 body runs.entrypoint: "The words before `command`, instead of the image's `ENTRYPOINT`. Default: `entrypoint` of utopia.yaml"
 body runs.memory: "MiB for `command`. Default: the application's"
@@ -194,7 +195,9 @@ POST /v1/apps/{team}/{name}/turns/{ticket}: >-
 GET /v1/apps: "`apps`, each with its number of healthy instances, release and `problem`.
   `cpu_used` has the cores of the last 5 minutes, if they are known.
   `exits` (`count`, `seconds`, `last`) is present if its instances keep exiting with status 0."
-GET /v1/apps/{team}/{name}: The application, with requests, CPU and memory of the last 5 minutes. `application` has its live settings. It and each of its `processes` can have `exits`, as in the list.
+GET /v1/apps/{team}/{name}: >-
+  The application, with requests, CPU and memory of the last 5 minutes. `application` has its live settings. It and each of its
+  `processes` can have `exits`, as in the list.
 GET /v1/apps/{team}/{name}/why: What is wrong, and what to do next. `notes` names the last release if it was rolled back.
 GET /v1/apps/{team}/{name}/releases: >-
   The last 100 `releases`. `current` marks the one that should run, and `serving` those with a healthy instance.

@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+import os
+import posixpath
+import shlex
 from functools import partial
+from itertools import product
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -32,6 +36,19 @@ def _read(folder: Path, source: str) -> bytes:
         raise ValueError(error.strerror) from error
 
 
+def covered(app: Application) -> list[str]:
+    """Return a line for each file of a folder that a secret replaces. Whoever edits it would wait in vain."""
+    lines = []
+    for (target, file), (name, path) in product(app.files.items(), app.secrets.items()):
+        below = path.removeprefix(f"{target}/")
+        if file.tree and below != path and os.path.lexists(Path(file.tree.local, below)):
+            source = shlex.quote(posixpath.normpath(f"{file.source}/{below}"))
+            lines.append(
+                f"{source} is not sent; after a change, run `utopia secret set -a {app.id} {name} < {source}`."
+            )
+    return lines
+
+
 def pushed(
     screen: Screen, environment: Environment, about: dict[str, Any], app: Application, *, is_preview: bool
 ) -> dict[str, str]:
@@ -43,5 +60,7 @@ def pushed(
         what = f"{about['environment']} has no registry for the folders of `files`; nothing was changed"
         raise UtopiaError(what, Exit.INVALID, next_steps=["COPY them into the image, or name single files"])
     place = Repository(environment, about["registry"]["push"], trees.repository(app, is_preview=is_preview))
+    for line in covered(app):
+        screen.remark(line)
     with screen.progress("Sending the folders of `files`...") as show:
         return {target: tree_images.push(app, target, place, show) for target in trees.images(app)}

@@ -117,7 +117,7 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
     for draft in () if named.prefixed else drafts:
         draft.settings.setdefault("labels", {})[projects.MARK] = named.project
     for draft in drafts if corrects_redirects else ():
-        redirects.keep_on_https(draft.settings)
+        redirects.of_service(draft)
     for draft in drafts if is_original else ():
         original_marathon.fit_service(draft)
     files = {_file_name(each, alone=len(drafts) == 1): each for each in drafts}

@@ -73,11 +73,12 @@ def _mode(mode: int) -> int:
 def is_private(entry: Entry) -> bool:
     """Return whether it is git's history, an .env file or a private key."""
     name = entry.name.rpartition("/")[2]
-    if name == ".git":
-        return True
-    if not (entry.source and stat.S_ISREG(entry.mode)):
-        return False
-    return build_context.is_env_file(name) or local_files.is_key(entry.source)
+    return name == ".git" or (stat.S_ISREG(entry.mode) and build_context.is_env_file(name)) or is_key(entry)
+
+
+def is_key(entry: Entry) -> bool:
+    """Return whether it is a private key."""
+    return bool(entry.source and stat.S_ISREG(entry.mode) and local_files.is_key(entry.source))
 
 
 def entries(app: Application, target: str, tree: Tree) -> list[Entry]:
@@ -89,7 +90,7 @@ def entries(app: Application, target: str, tree: Tree) -> list[Entry]:
     try:
         for entry in walk(top, app.files[target].without, hidden):
             if is_private(entry):
-                private.append(entry.name)
+                private.append(printable(entry.name) + (" (a private key)" if is_key(entry) else ""))
             elif "/.git/" not in f"/{entry.name}":
                 found[entry.name], size = entry, size + entry.size
             if len(found) > MOST_ENTRIES or size > MOST_BYTES:
@@ -98,8 +99,8 @@ def entries(app: Application, target: str, tree: Tree) -> list[Entry]:
     except OSError as error:
         raise ValueError(f"{printable(str(error.filename))}: {error.strerror}") from error
     if private:
-        listed = names.some(map(printable, private))
-        raise ValueError(f"it has {listed}, and others can pull it; name that in `without`, or make it a secret file")
+        advice = "move that away, name it in `without`, or make it a secret file"
+        raise ValueError(f"it has {names.some(private)}, which others could pull; {advice}")
     for name, mode in mounts.items():  # Docker cannot create these places in a read-only folder
         for parent in reversed(PurePosixPath(name).parents[:-1]):
             found.setdefault(str(parent), Entry(str(parent), stat.S_IFDIR | 0o755))

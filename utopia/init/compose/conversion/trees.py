@@ -9,7 +9,7 @@ from itertools import islice
 from pathlib import Path
 
 from utopia.base import reading_files
-from utopia.client.machine import build_context, local_files
+from utopia.client.machine import local_files
 from utopia.client.machine import trees as local_trees
 from utopia.client.machine.trees import Entry
 from utopia.init.compose.conversion import files
@@ -92,7 +92,6 @@ def _is_kept_apart(draft: Draft, key: str, mount: Mount, entry: Entry, text: str
         what = f"{printable(entry.name)} seems to contain a password, and is too large for a secret"
         draft.note(CHECK, key, f"{what}; other teams may be able to pull it", is_danger=True)
         return False
-    is_key = is_private and not build_context.is_env_file(Path(entry.name).name)
     path, target = Path(mount.source, entry.name), f"{mount.target}/{entry.name}"
-    files.add(draft, key, path, target, is_secret=has_password or is_key)
+    files.add(draft, key, path, target, is_secret=has_password or local_trees.is_key(entry))
     return True

@@ -75,7 +75,8 @@ def test_a_link_is_not_followed(tmp_path):
 def test_it_stops_at_what_is_private(tmp_path, name):
     write(tmp_path / "site", {name: KEY, ".env.example": "", "ca.pem": "-----BEGIN CERTIFICATE-----"})
     named = name.removesuffix("/config")
-    assert why(tmp_path).startswith(f"it has {named}, and others can pull it")
+    kind = "" if ".git" in name or ".env" in name else " (a private key)"
+    assert why(tmp_path).startswith(f"it has {named}{kind}, which others could pull")
     content = packed(tmp_path, f"files: {{/site: {{source: site, without: ['{named}']}}}}")
     assert (KEY.encode() in content, {".env.example", "ca.pem"} <= members(content).keys()) == (False, True)
 
@@ -95,3 +96,12 @@ def test_a_folder_past_the_limit_is_refused_without_reading_it(tmp_path):
     write(tmp_path, {"site/large": ""})
     os.truncate(tmp_path / "site/large", 1 << 40)
     assert "more than 20,000 files or 100 MiB" in why(tmp_path)
+
+
+def test_a_deployment_says_that_a_secret_replaces_a_file(tmp_path):
+    write(tmp_path, {"site/.env": "a"})
+    text = "name: cart\nteam: shop\nfiles: {/site: site}\nsecrets: [A, {B: {file: /site/b}}, {ENV: {file: /site/.env}}]"
+    app = deploy_files.attached(definition.read(text, "u", ""), str(tmp_path / "utopia.yaml"))
+    assert deploy_files.covered(app) == [
+        "site/.env is not sent; after a change, run `utopia secret set -a shop/cart ENV < site/.env`."
+    ]

@@ -3,6 +3,8 @@
 import pytest
 import yaml
 
+from utopia.init import redirects
+
 CASES = {
     "stores that the application calls": (
         "vectors: {image: v, ports: [6333]}, cache: {image: c, ports: [6379, 8001]},"
@@ -62,3 +64,14 @@ def test_what_is_public(name, convert):
         assert bool(each.settings["port"] and not each.settings.get("private")) == (each.key in public), each.key
         if "ports" in each.service and not (each.key in public and "build" in each.service):
             assert "ports" in {note.key for note in each.notes}
+
+
+def test_the_advice_to_open_a_service_names_the_setting_for_redirects(convert):
+    services = {"web": {"image": "nginx", "ports": ["80:80"]}, "adminer": {"image": "adminer", "ports": ["8080:8080"]}}
+    web, tool = convert({"services": services})
+    for draft in (web, tool):
+        redirects.of_service(draft)
+    assert [("edge" in each.settings, "https_redirects" in str(each.notes)) for each in (web, tool)] == [
+        (True, False),
+        (False, True),
+    ]
