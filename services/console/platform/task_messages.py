@@ -118,6 +118,12 @@ def of_task(state: str, message: str) -> End:
     )
 
 
+def of_start(line: str) -> str:
+    """Return the error with which a container's init process could not run the program, or an empty text."""
+    found = re.search(r"\bexec \S+ failed: (No such file|Permission denied)", line)
+    return found[1] if found else ""
+
+
 def of_run(message: str) -> RunEnd:
     """Return the facts in the `message` of a run."""
     return RunEnd(

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
 from services.console.platform.marathon import Failure, short_id
-from services.console.platform.task_messages import Check, End, Pull, Reason
+from services.console.platform.task_messages import Check, End, Pull, Reason, of_start
 from utopia.model.definition import health_request
 
 LISTEN = "check that `port` is the application's, and that it listens on all addresses (0.0.0.0), not only on 127.0.0.1"
@@ -62,7 +61,6 @@ _OF_STARTS = {
     "No such file": "the program or its interpreter is missing, or its first line has a Windows line end (CRLF)",
     "Permission denied": "the program has no execute bit, or is a folder",
 }
-_NOT_STARTED = re.compile(rf"\bexec \S+ failed: ({'|'.join(_OF_STARTS)})")  # from the container's init process
 _PASSING = (Pull.NO_LOGIN, Pull.RATE_LIMIT)  # waiting cannot fix the others
 
 
@@ -99,8 +97,8 @@ def explain(failure: Failure) -> Cause:
 
 def of_output(lines: Sequence[str]) -> tuple[str, str] | None:
     """Return cause and advice if the last lines of an instance show that the kernel cannot run its program."""
-    if lines and (found := _NOT_STARTED.search(lines[-1])):
-        return _OF_STARTS[found[1]], "utopia run    on your machine, it inspects the file and names the cause"
+    if lines and (found := of_start(lines[-1])):
+        return _OF_STARTS[found], "utopia run    on your machine, it inspects the file and names the cause"
     if not any("exec format error" in line.lower() for line in lines[-3:]):
         return None
     return f"{OTHER_PROCESSOR}, or its script has no #! line", f"{REBUILD}; a script begins with a line like #!/bin/sh"

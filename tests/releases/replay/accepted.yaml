@@ -16,6 +16,11 @@
     0.4.0 …utopia.yaml.edge.https_redirects was false, is true
     0.5.0 …utopia.yaml.edge.https_redirects was false, is true
 
+- changelog: one slow upload blocked a generated Django or Flask application
+  lines: |
+    0.5.0 frameworks, step 1: files.api/Dockerfile loses CMD … "exec gunicorn --bind 0.0.0.0:$PORT app:app"]
+    0.5.0 frameworks, step 1: files.api/Dockerfile gains CMD … "exec gunicorn --threads 8 --bind 0.0.0.0:$PORT app:app"]
+
 - changelog: the question about files outside `data` stopped scripts at a terminal
   lines: |
     0.5.0 script at a terminal, step 3: status was 2, is 0
