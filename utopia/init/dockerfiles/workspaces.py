@@ -12,8 +12,8 @@ from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
-import yaml
-
+from utopia.init.compose.project import ComposeError
+from utopia.init.compose.reading import compose_yaml
 from utopia.init.dockerfiles import node_managers, python_managers
 from utopia.init.dockerfiles.project import Document, Project, UnclearError, search
 from utopia.model.container_files.hidden import printable
@@ -46,8 +46,9 @@ def _patterns(project: Project, language: str) -> list[object]:
     if language != "Node":
         return []
     try:
-        of_pnpm = Document("", yaml.safe_load(project.text("pnpm-workspace.yaml"))).get(list, "packages")
-    except (yaml.YAMLError, ValueError, RecursionError) as error:
+        documents, _ = compose_yaml.measured(project.text("pnpm-workspace.yaml"), "pnpm-workspace.yaml")
+        of_pnpm = Document("", next(iter(documents), None)).get(list, "packages")
+    except (ComposeError, ValueError) as error:
         raise UnclearError("cannot read pnpm-workspace.yaml", "fix pnpm-workspace.yaml") from error
     package = project.json("package.json")
     return [*of_pnpm, *package.get(list, "workspaces"), *package.get(list, "workspaces", "packages")]

@@ -52,6 +52,6 @@ def of(before: Sequence[str], after: Sequence[str], instances: Mapping[str, Seen
 
 
 def way_back(added: Sequence[Added]) -> str:
-    """Return the commands that put the saved files into the new folders. The archive may have other folders, too."""
+    """Return the command that puts the saved files into the new folders. The archive may have other folders, too."""
     members = shlex.join(each.folder.lstrip("/") for each in added if each.instance == added[0].instance)
-    return f"utopia exec -- tar -xf - -C / {members} < saved.tar && utopia restart"
+    return f"utopia exec -- tar -xf - -C / {members} < saved.tar"

@@ -213,7 +213,9 @@ def _ways_out(places: Sequence[_Place], added: Sequence[new_data.Added]) -> list
     others = list(dict.fromkeys(named))[1:]
     notes = [f"to save the files before this change: {_rescue(places, added)}"] if named else []
     notes += [f"that saves only instance {named[0]}, and not {', '.join(others)}"] if others else []
-    return [*notes, f"to put them back after it: {new_data.way_back(added)}"] if added else notes
+    if added:
+        notes += [f"to put them back after it: {new_data.way_back(added)}", "and then: utopia restart"]
+    return notes
 
 
 def _ended(plan: Plan, request: Request) -> dict[str, App]:

@@ -148,7 +148,7 @@ def test_each_plan_that_ends_an_instance_warns(platform, written, do, asked, ver
 
 NEW = "the new `data` folder /site/data does NOT get the files that instance 5d3e has there; "
 SAVE = "note: to save the files before this change: utopia exec --instance 5d3e -- tar -cf - /site/data > saved.tar"
-BACK = "note: to put them back after it: utopia exec -- tar -xf - -C / site/data < saved.tar && utopia restart"
+BACK = "note: to put them back after it: utopia exec -- tar -xf - -C / site/data < saved.tar"
 
 
 @pytest.mark.parametrize(
@@ -164,7 +164,7 @@ def test_a_new_data_folder_names_all_that_it_loses(platform, written, names, end
     written["5d3e"] = [f"/site/data/{each}" for each in names.split()]
     platform.run("5d3e")
     plan = platform.planned("deploy", file=file(data="/site/data"))
-    assert lines(plan)[-3:] == [f"warning: {NEW}{end}", SAVE, BACK]
+    assert lines(plan)[-4:] == [f"warning: {NEW}{end}", SAVE, BACK, "note: and then: utopia restart"]
     assert (plan.get("deletes_files"), plan.get("new_data")) == ((True, ["/site/data"]) if names else (None, None))
 
 
