@@ -6,6 +6,7 @@ import hashlib
 import io
 import os
 import stat
+import sys
 import tarfile
 from collections.abc import Iterator, Sequence
 from pathlib import Path, PurePosixPath
@@ -66,7 +67,7 @@ def walk(top: Path, without: Sequence[str] = (), hidden: Sequence[str] = ()) -> 
 
 def _mode(mode: int) -> int:
     """Drop what depends on a umask. Only a deliberate chmod lets everyone write, and Windows has no modes."""
-    is_open = mode & stat.S_IWOTH and os.name != "nt"
+    is_open = mode & stat.S_IWOTH and sys.platform != "win32"
     return stat.S_IFMT(mode) | 0o644 | (0o111 if mode & stat.S_IXUSR else 0) | (0o022 if is_open else 0)
 
 
@@ -140,7 +141,7 @@ def pack(
             if stat.S_ISDIR(entry.mode):
                 member.type = tarfile.DIRTYPE
             elif entry.source and stat.S_ISLNK(entry.mode):
-                member.type, member.mode, member.linkname = tarfile.SYMTYPE, 0o777, os.readlink(entry.source)  # noqa: PTH115 - as written
+                member.type, member.mode, member.linkname = tarfile.SYMTYPE, 0o777, entry.source.readlink().as_posix()
             elif entry.source:
                 member.size = len(content := entry.source.read_bytes())
             archive.addfile(member, io.BytesIO(content))

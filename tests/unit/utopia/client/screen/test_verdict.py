@@ -34,7 +34,7 @@ def test_a_list():
         chance = random.Random(seed)
         apps = [application(chance, number) for number in range(chance.randrange(6))]
         members = {f"{each['team']}/{each['name']}": "a/utopia.yaml" for each in apps if chance.random() < 0.3}
-        document, lines, code = status._every(console({"teams": ["shop"], "apps": apps}), members)
+        document, lines, code = status._every(console({"teams": ["shop"], "apps": apps}), members, ["shop"])
         wrong = [each["name"] for each in apps if is_wrong(each) and each["name"] in "".join(lines)]
         assert [each["name"] for each in document if each["problem"]] == wrong, seed
         assert sum("next: utopia why" in line for line in lines) == len(wrong), seed
