@@ -149,7 +149,7 @@ def test_init_finds_a_server_without_cat_that_is_built_from_a_wider_context(fold
     assert cli.main(["init", "-a", "shop/cart", "-f", str(made / "utopia.yaml"), "--context=..", "--config=A=b"]) == 0
     given = "name: cart\nteam: shop\nbuild: ..\nconfig:\n  A: b\n"
     _schema, _, settings = (made / "utopia.yaml").read_text().partition("\n")
-    assert settings == f"{given}port: 80\nhealth: /ping\ndata: /www\nmemory: 256\n"
+    assert settings == f"{given}port: 80\nhealth: /ping\ndata: /www\nmemory: 256\nedge: {{https_redirects: true}}\n"
 
 
 def test_a_server_on_loopback_fails_although_its_own_check_passes():
