@@ -15,4 +15,4 @@ free_settings: >-
   config.action.destructive_requires_name config.cluster.routing.allocation.disk.watermark.low
   config.cluster.routing.allocation.disk.watermark.high config.cluster.routing.allocation.disk.watermark.flood_stage
   config.node.store.allow_mmap snapshots.type snapshots.settings snapshots.keep snapshots.wait index.shards
-  index.replicas index.refresh_interval index.fields
+  index.replicas index.refresh_interval index.fields index.save_space

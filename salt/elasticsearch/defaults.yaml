@@ -33,3 +33,4 @@ index:
   replicas: 1  # additional copies; with fewer members, Elasticsearch creates fewer until others join
   refresh_interval: 1s  # time until a search finds a new line
   fields: 500  # total_fields.limit, so that an application with endless field names cannot fill the heap
+  save_space: false  # true: a request takes a third less space, but searches cannot group or sort by the fields under `json`

@@ -12,6 +12,13 @@ from labs.lab import Run
 COMMITS = {"0.1.0": "f2932e1", "0.2.0": "3251f77c", "0.3.0": "112af7f2", "0.4.0": "b121b933", "0.5.0": "7176a3d3"}
 
 
+def unpack(number: str, folder: Path, *wanted: str) -> None:
+    """Write these paths of a release into a folder, or all of them."""
+    folder.mkdir(parents=True, exist_ok=True)
+    files = subprocess.check_output(["git", "archive", COMMITS[number], *wanted], cwd=paths.CHECKOUT)
+    subprocess.run(["tar", "-x"], input=files, cwd=folder, check=True)
+
+
 class OlderRelease:
     """A checkout in the cache folder."""
 
@@ -19,9 +26,7 @@ class OlderRelease:
         self.number = number
         self.folder = paths.cache_dir() / "releases" / number
         if not (self.folder / ".venv" / "ready").exists():
-            self.folder.mkdir(parents=True, exist_ok=True)
-            files = subprocess.check_output(["git", "archive", COMMITS[number]], cwd=paths.CHECKOUT)
-            subprocess.run(["tar", "-x"], input=files, cwd=self.folder, check=True)
+            unpack(number, self.folder)
             subprocess.run(["make", f"PYTHON={sys.executable}", ".venv/ready"], cwd=self.folder, check=True)
 
     def run(

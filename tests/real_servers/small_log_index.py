@@ -25,6 +25,12 @@ COMPONENT = paths.SALT / "elasticsearch"
 JAVA = "/usr/lib/jvm/default-java"
 
 
+def template(component: Path = COMPONENT, **settings: Any) -> str:
+    """Return the rendered template of the indices."""
+    defaults = yaml.safe_load((component / "defaults.yaml").read_text())["index"]
+    return jinja2.Template((component / "files/template.json").read_text()).render(index=defaults | settings)
+
+
 class SmallLogIndex:
     """Runs between `start` and `stop`. `url`: where it answers."""
 
@@ -51,10 +57,9 @@ class SmallLogIndex:
         for path in (self._folder, *self._folder.rglob("*")):
             os.chown(path, USER, USER)
 
-    def install_template(self) -> None:
-        settings = yaml.safe_load((COMPONENT / "defaults.yaml").read_text())["index"]
-        template = jinja2.Template((COMPONENT / "files/template.json").read_text()).render(index=settings)
-        self.ask("PUT", "/_index_template/applogs", template)
+    def install_template(self, component: Path = COMPONENT, **settings: Any) -> None:
+        """Install the template of a release's component, with its defaults and these settings."""
+        self.ask("PUT", "/_index_template/applogs", template(component, **settings))
 
     @property
     def home(self) -> Path:
@@ -97,9 +102,9 @@ class SmallLogIndex:
 
     def ask(self, method: str, path: str, body: Any = None) -> Any:
         """Return the JSON answer of a request that must succeed."""
-        connection = http.client.HTTPConnection("127.0.0.1", self._port, timeout=30)
+        connection, headers = self._connection()
         text = body if isinstance(body, str | None) else json.dumps(body)
-        connection.request(method, path, text, {"Content-Type": "application/json"})
+        connection.request(method, path, text, {"Content-Type": "application/json", **headers})
         response = connection.getresponse()
         answer = json.loads(response.read())
         assert response.status < 300, f"{method} {path}: {response.status} {answer}"
@@ -112,6 +117,9 @@ class SmallLogIndex:
             rows += [{"create": {"_index": f"applogs-{document['@timestamp'][:10]}"}}, document]
         answer = self.ask("POST", "/_bulk?refresh=true", "".join(json.dumps(row) + "\n" for row in rows))
         assert not answer["errors"], answer
+
+    def _connection(self) -> tuple[http.client.HTTPConnection, dict[str, str]]:
+        return http.client.HTTPConnection("127.0.0.1", self._port, timeout=30), {}
 
     def _is_gone(self) -> bool:
         assert self._process

@@ -10,6 +10,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from labs import older_release
 from real_servers.small_log_index import SmallLogIndex
 from stand_ins.small_console import small_console
 
@@ -52,26 +53,36 @@ AUDIT = (
 
 
 @pytest.fixture(scope="module")
-def index() -> Iterator[SmallLogIndex]:
+def server() -> Iterator[SmallLogIndex]:
     made = SmallLogIndex()
     try:
         made.start()
-        made.add([line(300 - number // 3 / 100, f"line {number}", "0000") for number in range(2500)])
-        made.add(
-            [
-                line(40, "GET /cart/18 200"),
-                line(30, "ERROR TimeoutException at db.example.com:5432", "5d3e"),
-                line(20, "other", app="/shop/mail"),
-                # Within the last minutes for an hour, however long the start of the index and the tests take.
-                *(line(-3600, "", stream="access", json={"st": status}) for status in (200, 404, 500, 503, -1)),
-                line(90000, "yesterday"),
-                *(audited(ago, **record) for ago, record in enumerate(AUDIT, 1)),
-                line(5, "", app="", json={"audit": "forged"}),
-            ]
-        )
         yield made
     finally:
         made.stop()
+
+
+@pytest.fixture(scope="module", params=[False, True], ids=["default", "save_space"])
+def index(server, request, tmp_path_factory) -> Iterator[SmallLogIndex]:
+    """Yield the server with an index of release 0.5.0, and newer ones."""
+    older_release.unpack("0.5.0", older := tmp_path_factory.mktemp("older"), "salt/elasticsearch")
+    server.install_template(older / "salt/elasticsearch")
+    server.add([line(90000, "yesterday")])
+    server.install_template(save_space=request.param)
+    server.add([line(300 - number // 3 / 100, f"line {number}", "0000") for number in range(2500)])
+    server.add(
+        [
+            line(40, "GET /cart/18 200"),
+            line(30, "ERROR TimeoutException at db.example.com:5432", "5d3e"),
+            line(20, "other", app="/shop/mail"),
+            # Within the last minutes for an hour, however long the start of the index and the tests take.
+            *(line(-3600, "", stream="access", json={"st": status}) for status in (200, 404, 500, 503, -1)),
+            *(audited(ago, **record) for ago, record in enumerate(AUDIT, 1)),
+            line(5, "", app="", json={"audit": "forged"}),
+        ]
+    )
+    yield server
+    server.ask("DELETE", "/" + ",".join(server.ask("GET", "/applogs-*/_alias")))
 
 
 @pytest.fixture

@@ -26,7 +26,8 @@ SECONDS = 120
 class AccessLog:
     """Holds the socket, as systemd does."""
 
-    def __init__(self, folder: Path, index: Index) -> None:
+    def __init__(self, folder: Path, index: Index, programs: Path = PROGRAMS) -> None:
+        self.programs, self.day = programs, "2026-01-02"
         self.spool, self.runtime, self._folder, self._index = folder / "spool", folder / "access", folder, index
         self.spool.mkdir()
         self.runtime.mkdir()
@@ -57,7 +58,7 @@ class AccessLog:
 
     def _start(self, name: str, stdin: Any, *arguments: str, **env: str) -> None:
         env |= {"STATE_DIRECTORY": str(self.spool), "RUNTIME_DIRECTORY": str(self.runtime), "EDGE_LOG_KEY": KEY}
-        command = [sys.executable, "-BSu", str(PROGRAMS / f"access_{name}.py"), *arguments]
+        command = [sys.executable, "-BSu", str(self.programs / f"access_{name}.py"), *arguments]
         self.processes[name] = subprocess.Popen(command, stdin=stdin, env=env)
 
     def stop(self, name: str) -> None:
@@ -72,7 +73,7 @@ class AccessLog:
 
     def send(self, text: str, key: str = KEY) -> None:
         """Send a line as HAProxy does, on a host that is two hours ahead of UTC."""
-        line = f"<134>1 2026-01-02T01:00:00.000001+02:00 {key} haproxy 7 - - {text}\n"
+        line = f"<134>1 {self.day}T01:00:00.000001+02:00 {key} haproxy 7 - - {text}\n"
         self.socket.sendto(line.encode(), (HOST, self.port))
 
     def request(self, app: str, status: int = 200, uri: str = "/", **more: str) -> None:

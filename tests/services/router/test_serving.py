@@ -6,6 +6,8 @@ import contextlib
 import http.client
 import json
 import socket
+import time
+import uuid
 
 import pytest
 from router_lab import HOST, START_SECONDS, app, call, free_port, task, until, vhost
@@ -158,6 +160,17 @@ def test_headers_for_the_application(edge, marathon, tasks):
     assert received["x-request-id"] != "forged"
     assert received["x-forwarded-for"] == HOST
     assert edge.get("h.example", method="POST", body="hello").text == "hello"
+
+
+def test_ids_of_requests_are_uuids_that_start_with_the_time(edge, marathon, tasks):
+    marathon.put(vhost("/h", "h.example", [task("h", tasks.start("h"))]))
+    edge.serves("h.example")
+    began = time.time()
+    texts = [edge.get("h.example").json()["headers"]["x-request-id"] for _ in range(50)]
+    ids = [uuid.UUID(text) for text in texts]
+    assert [(str(each), each.version) for each in ids] == [(text, 7) for text in texts]
+    assert all(began - 1 < (each.int >> 80) / 1000 < time.time() + 1 for each in ids)
+    assert len({each.node for each in ids}) == 50
 
 
 def test_websockets(edge, marathon, tasks):
