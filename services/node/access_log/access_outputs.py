@@ -6,8 +6,10 @@ import http.client
 import json
 import socket
 import ssl
+import zlib
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -16,6 +18,7 @@ from access_documents import Document
 _CONNECT_SECONDS = 10
 _ANSWER_SECONDS = 120  # on a busy host, the index gets little processor time
 _BULK = "/_bulk?filter_path=items.*.status,items.*.error.type"
+_GZIP = 31  # as zlib names this format
 
 
 class Failure(NamedTuple):
@@ -25,47 +28,65 @@ class Failure(NamedTuple):
     final: bool
 
 
+Answer = Callable[[], dict[str, Failure]]  # waits, and returns the failures by id. Raises OSError
+
+
 class Index:
-    """Elasticsearch. After a failure, the next member gets the requests."""
+    """Elasticsearch. Each open request has its own connection. After a failure, the next member gets the requests."""
 
     def __init__(self, config: Mapping[str, Any]) -> None:
         self._config, self._members = config, deque(config["members"])
         login = base64.b64encode(f"{config['user']}:{config['password']}".encode()).decode()
         self._headers = {"Authorization": f"Basic {login}", "Content-Type": "application/x-ndjson"}
-        self._connection: http.client.HTTPConnection | None = None
+        self._headers["Content-Encoding"] = "gzip"  # Java needs longer to decrypt the whole text than to unpack it
+        self._idle: list[http.client.HTTPSConnection] = []
 
-    def send(self, documents: list[Document]) -> dict[str, Failure]:
-        """Return the failures by id. Raise OSError."""
+    def send(self, documents: list[Document]) -> Answer:
+        """Start a request. Raise OSError."""
         start = f'{{"create":{{"_index":"{self._config["prefix"]}-'
         body = "".join(f'{start}{day}","_id":"{name}"}}}}\n{text}\n' for name, day, text in documents)
+        connection = self._idle.pop() if self._idle else self._new_connection()
         try:
-            results = list(zip(documents, (item["create"] for item in self._post(body)["items"]), strict=True))
+            if not connection.sock:
+                connection.connect()
+                connection.sock.settimeout(_ANSWER_SECONDS)
+            connection.request("POST", _BULK, zlib.compress(body.encode(), 1, _GZIP), self._headers)
+        except (OSError, http.client.HTTPException) as error:
+            raise self._failed(connection, error) from error
+        return partial(self._failures, connection, [each.id for each in documents])
+
+    def _new_connection(self) -> http.client.HTTPSConnection:
+        trust = ssl.create_default_context(cafile=self._config["ca"])  # each time, because the CA can be replaced
+        member, port = self._members[0], self._config["port"]
+        return http.client.HTTPSConnection(member, port, timeout=_CONNECT_SECONDS, context=trust)
+
+    def _failures(self, connection: http.client.HTTPSConnection, ids: list[str]) -> dict[str, Failure]:
+        try:
+            results = list(zip(ids, (item["create"] for item in _read(connection)["items"]), strict=True))
         except (OSError, ValueError, KeyError, http.client.HTTPException) as error:
-            if self._connection:
-                self._connection.close()
-            self._connection = None
-            self._members.rotate(-1)
-            raise OSError(f"{self._members[-1]}: {error}") from error
+            raise self._failed(connection, error) from error
+        if connection.sock:
+            self._idle.append(connection)
         failures = {}
-        for document, result in results:
+        for identity, result in results:
             if result["status"] not in (201, 409):  # 409: an earlier attempt has stored it
                 kind = result.get("error", {}).get("type", "")
-                failures[document.id] = Failure(f"status {result['status']} {kind}", kind.endswith("parsing_exception"))
+                failures[identity] = Failure(f"status {result['status']} {kind}", kind.endswith("parsing_exception"))
         return failures
 
-    def _post(self, body: str) -> Any:
-        if not (self._connection and self._connection.sock):
-            trust = ssl.create_default_context(cafile=self._config["ca"])  # each time, because the CA can be replaced
-            self._connection = http.client.HTTPSConnection(
-                self._members[0], self._config["port"], timeout=_CONNECT_SECONDS, context=trust
-            )
-            self._connection.connect()
-            self._connection.sock.settimeout(_ANSWER_SECONDS)
-        self._connection.request("POST", _BULK, body.encode(), self._headers)
-        answer = self._connection.getresponse()
-        if answer.status != http.client.OK:
-            raise OSError(f"status {answer.status}")
-        return json.loads(answer.read())
+    def _failed(self, connection: http.client.HTTPSConnection, error: Exception) -> OSError:
+        connection.close()
+        while self._idle:
+            self._idle.pop().close()
+        self._members.rotate(-1)
+        return OSError(f"{connection.host}: {error}")
+
+
+def _read(connection: http.client.HTTPSConnection) -> Any:
+    answer = connection.getresponse()
+    if answer.status != http.client.OK:
+        raise OSError(f"status {answer.status}")
+    return json.loads(answer.read())
 
 
 class Fluentd:
@@ -79,10 +100,10 @@ class Fluentd:
         self._listener.listen()
         self._listener.settimeout(_ANSWER_SECONDS)
 
-    def send(self, documents: list[Document]) -> dict[str, Failure]:
-        """Return no failures, because Fluentd counts its own. Raise OSError."""
+    def send(self, documents: list[Document]) -> Answer:
+        """Wait for the confirmation. The answer has no failures, because Fluentd counts its own. Raise OSError."""
         with self._listener.accept()[0] as connection:
             connection.sendall(f"[{','.join(each.text for each in documents)}]\n".encode())
             if not connection.recv(1):
                 raise OSError("Fluentd has not confirmed the lines")
-        return {}
+        return dict

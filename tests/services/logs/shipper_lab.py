@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import gzip
 import http.server
 import json
 import os
@@ -63,7 +64,8 @@ class Index:
                 self._answer({"status": "green"})
 
             def do_POST(self) -> None:
-                self._answer(owner.take(self.rfile.read(int(self.headers["Content-Length"]))))
+                body = self.rfile.read(int(self.headers["Content-Length"]))
+                self._answer(owner.take(gzip.decompress(body) if self.headers["Content-Encoding"] == "gzip" else body))
 
             def _answer(self, answer: object) -> None:
                 text = json.dumps(answer).encode()

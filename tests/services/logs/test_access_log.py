@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import http.client
+import itertools
 import json
 import re
 import secrets
 import signal
 import socket
 import subprocess
+import threading
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
@@ -198,6 +200,51 @@ def test_a_postponed_line_waits_and_a_rejected_one_is_counted(access, index):
     access.request("/a")
     access.settle(2)
     assert access.counters()["dropped"] == 1
+
+
+def backlog(access, segments):
+    """Leave so many segments of one application, with one line each."""
+    for number in range(segments):
+        access.request("/a", uri=f"/{number}")
+        access.start_receiver()
+        access.await_receiver()
+        access.stop("receiver")
+    assert len(list(access.spool.iterdir())) == segments
+
+
+def test_two_requests_are_open_and_their_segments_stay_until_the_answer(access, index, monkeypatch):
+    arrived, answer, take = [], threading.Event(), index.take
+
+    def held(body):
+        arrived.append(json.loads(body.splitlines()[1])["json"]["uri"])
+        answer.wait(SECONDS)
+        return take(body)
+
+    monkeypatch.setattr(index, "take", held)
+    backlog(access, 4)
+    ship(access, 0)
+    try:
+        eventually(lambda: len(arrived) > 1, SECONDS, "the sender waits for the first answer")
+        assert sorted(arrived) == ["/2", "/3"]
+        assert len(list(access.spool.iterdir())) == 4
+    finally:
+        answer.set()
+    access.settle(4)
+    assert list(index.given.values()) == [1] * 4
+
+
+@pytest.mark.parametrize("broken", [1, 2, 3])
+def test_a_lost_answer_beside_an_open_request_neither_loses_nor_repeats_a_line(access, index, monkeypatch, broken):
+    numbers, take = itertools.count(1), index.take
+
+    def breaking(body):
+        answer = take(body)
+        return {} if next(numbers) == broken else answer
+
+    monkeypatch.setattr(index, "take", breaking)
+    backlog(access, 3)
+    ship(access, 3)
+    assert (len(index.lines), access.counters()["dropped"], list(access.spool.iterdir())) == (3, 0, [])
 
 
 def test_sampling_keeps_all_errors_and_the_number_of_requests(access, index):
