@@ -136,6 +136,7 @@ def _write_inputs(folder: Path) -> None:
         "id": "bake",
         "root_dir": WORK,
         "file_client": "local",
+        "lazy_loader_strict_matching": True,  # see salt/_modules/served.py
         "file_roots": {"base": [f"{INPUTS}/salt"]},
         "pillar_roots": {"base": [f"{INPUTS}/pillar"]},
     }

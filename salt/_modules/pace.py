@@ -11,6 +11,7 @@ import math
 import os
 import select
 import subprocess
+import threading
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -25,6 +26,7 @@ _CRASHES = 3  # a service may exit once or twice while those that it needs start
 _CRASH_SECONDS = 10  # on an ordinary machine, a service that has run so long has recovered
 _STILL_ORDINARY = 3  # processors differ that much
 _MARGIN = 2  # limits assume two processors, and emulation slows the start of a process twice as much as Python
+_is_ordinary = threading.Event()
 
 
 def slowness() -> int:
@@ -61,6 +63,8 @@ def clock() -> Callable[[], float]:
 
 def _processor() -> float:
     """Return how many times slower than usual the processor is. The best trial counts."""
+    if _is_ordinary.is_set():  # each probe of a job asks again
+        return 1
     best, spent = math.inf, 0.0
     while spent < _TRIAL_SECONDS:
         begun = time.thread_time()
@@ -68,6 +72,7 @@ def _processor() -> float:
         seconds = time.thread_time() - begun
         best, spent = min(best, seconds / _ORDINARY_SECONDS), spent + seconds
         if best <= _STILL_ORDINARY:
+            _is_ordinary.set()
             return 1
     return best
 

@@ -21,6 +21,9 @@ def highstate(sums, test, pillar=None):
     """
     opts = salt.utils.state.get_sls_opts(__opts__, saltenv="base")
     opts["test"] = test
+    # To learn that a function does not exist, Salt would load all of its modules: half the cost of a run. With this
+    # option it reads only files with the module's name, so the site's states may not find theirs.
+    opts["lazy_loader_strict_matching"] = not any(map(_is_of_site, sums))
     client = _KnowingClient(opts, sums)
     try:
         with (
@@ -35,6 +38,10 @@ def highstate(sums, test, pillar=None):
                 run.pop_active()
     finally:
         client.destroy()
+
+
+def _is_of_site(path):
+    return path.startswith("site/") or path.endswith("/role.yaml")
 
 
 @contextlib.contextmanager

@@ -123,7 +123,9 @@ def _runs_of_salt():
     """Return Salt's own list of runs. It fails while a job that starts has written half of its record."""
     for _ in range(_TRIES):
         try:
-            return __salt__["state.running"]()
+            # Salt's own function first imports its SSH client, which takes a tenth of a run.
+            jobs = __utils__["minion.running"](__opts__)
+            return __salt__["state.running"]() if any("state." in str(job.get("fun")) for job in jobs) else []
         except Exception as error:
             if type(error).__name__ != "SaltDeserializationError":
                 raise

@@ -8,13 +8,12 @@ create the user of the access log:
     - shell: /usr/sbin/nologin
 
 install the programs of the access log:
-  file.managed:
+  program.managed:
     - names:
 {%- for name in ['documents', 'outputs', 'receiver', 'segments', 'sender', 'spool'] %}
       - /usr/lib/utopia/access-log/access_{{ name }}.py: [source: "salt://access-log/files/access_{{ name }}.py"]
 {%- endfor %}
     - mode: '0644'
-    - makedirs: True
 
 configure the sender of the access log:
   file.managed:

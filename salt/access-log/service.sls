@@ -40,7 +40,7 @@ start {{ service }}:
       - units: repair the key of the access log
     - watch:
       - file: write the unit {{ service }}.service
-      - file: install the programs of the access log
+      - program: install the programs of the access log
 {%- if loop.last %}
       - file: configure the sender of the access log
 {%- endif %}

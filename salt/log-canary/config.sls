@@ -12,13 +12,12 @@ create the user of the log canary:
     - shell: /usr/sbin/nologin
 
 install the programs of the log canary:
-  file.managed:
+  program.managed:
     - names:
 {%- for name in ['log_canary', 'canary_access', 'canary_journal', 'canary_rescue', 'canary_tasks', 'canary_watch'] %}
       - /usr/lib/utopia/log-canary/{{ name }}.py: [source: "salt://log-canary/files/{{ name }}.py"]
 {%- endfor %}
     - mode: '0644'
-    - makedirs: True
 
 install the report of the log canary:
   file.managed:

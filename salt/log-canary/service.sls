@@ -30,5 +30,5 @@ start the log canary:
       - file: install the report of the log canary
     - watch:
       - file: write the service of the log canary
-      - file: install the programs of the log canary
+      - program: install the programs of the log canary
       - file: configure the log canary

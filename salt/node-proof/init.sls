@@ -2,10 +2,9 @@
 {%- for program in programs + ['node_updates.py', 'on_node.py'] %}
 
 install {{ program }} of node-proof:
-  file.managed:
+  program.managed:
     - name: /usr/lib/utopia/node-proof/{{ program }}
     - source: salt://node-proof/files/{{ program }}
-    - makedirs: True
 {%- endfor %}
 
 # Each round reads this file, so a change needs no restart.
@@ -51,5 +50,5 @@ start node-proof:
     - watch:
       - file: write the node-proof unit
 {%- for program in programs %}
-      - file: install {{ program }} of node-proof
+      - program: install {{ program }} of node-proof
 {%- endfor %}

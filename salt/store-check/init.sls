@@ -5,10 +5,9 @@
 ] %}
 
 install {{ name }}.py of store-check:
-  file.managed:
+  program.managed:
     - name: /usr/lib/utopia/store-check/{{ name }}.py
     - source: salt://store-check/files/{{ name }}.py
-    - makedirs: True
 {%- endfor %}
 {%- for unit in ['utopia-store-check.service', 'utopia-store-check.timer'] %}
 

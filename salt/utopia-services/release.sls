@@ -28,7 +28,7 @@ compile the services of this node:
     - name: >-
         {{ utopia_services.folder }}/python/bin/python -m compileall -q
         {%- for folder in folders %} {{ release }}/services/{{ folder }}{% endfor %}
-        {%- if folders | intersect(['backup', 'console', 'router', 'scheduler']) %} {{ release }}/utopia/definition{% endif %}
+        {%- if folders | intersect(['backup', 'console', 'router', 'scheduler']) %} {{ release }}/utopia/base {{ release }}/utopia/model{% endif %}
     - mark: {{ release }}/.compiled-{{ folders | join('-') }}
     - require:
       - once: unpack the services

@@ -117,7 +117,7 @@ class Tree:
         files = {}
         for chunk in chunks:
             source = chunk.get("source", "")
-            if chunk["state"] != "file" or not source.startswith("salt://"):
+            if chunk["state"] not in ("file", "program") or not source.startswith("salt://"):
                 continue
             path = f"{self.folder}/{source.removeprefix('salt://')}"
             if chunk.get("template") != "jinja":

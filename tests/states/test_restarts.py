@@ -63,7 +63,7 @@ def inputs(render, minions, tmp_path_factory):
 
 
 def watched(answer, pillar):
-    files, found = [chunk for chunk in answer["chunks"] if chunk["state"] == "file"], {}
+    files, found = [chunk for chunk in answer["chunks"] if chunk["state"] in ("file", "program")], {}
 
     def content(chunk):
         if key := chunk.get("contents_pillar"):
@@ -71,7 +71,8 @@ def watched(answer, pillar):
         return answer["files"].get(chunk["name"]) or [*map(chunk.get, ("fun", "contents", "dataset", "source_hash"))]
 
     for chunk in answer["chunks"]:
-        names = chunk["files"] if chunk["fun"] == "marked" else [each.get("file") for each in chunk.get("watch", ())]
+        watches = [each.get("file") or each.get("program") for each in chunk.get("watch", ())]
+        names = chunk["files"] if chunk["fun"] == "marked" else watches
         for file in files:
             if file["name"] in names or file["__id__"] in names:
                 found.setdefault(chunk["name"], {})[file["name"]] = content(file)

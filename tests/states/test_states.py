@@ -74,6 +74,13 @@ def test_no_install_step_touches_a_service(rendered):
     assert touched == []
 
 
+def test_no_python_file_makes_salt_load_its_modules_again(rendered):
+    files = {
+        chunk["name"] for _, chunk in all_chunks(rendered) if (chunk["state"], chunk["fun"]) == ("file", "managed")
+    }
+    assert [name for name in files if name.endswith(".py")] == [], "use program.managed"
+
+
 def test_ids_are_unique_in_the_whole_tree(rendered):
     homes = defaultdict(set)
     for _, chunk in all_chunks(rendered):

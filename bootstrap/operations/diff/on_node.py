@@ -87,6 +87,8 @@ def _run(highstate: Any, sources: Mapping[str, str]) -> object:
         module, name, subject, *_, function = key.split("_|-")
         if str(result.get("__sls__")).startswith("formula."):  # salt/_modules/formula.py has hidden private lines
             result["name"], facts[name, module] = subject, {"private": False}
+        elif module == "program":  # salt/_states/program.py
+            module, facts[name, "file"] = "file", {"private": False}
         row = {"id": name, "function": f"{module}.{function}", **facts.get((name, module), {})}
         results.append(row | {field: result.get(field) for field in ("name", "result", "comment", "changes")})
     return results

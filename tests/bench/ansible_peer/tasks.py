@@ -236,6 +236,7 @@ def _ready(_: Node, state: State) -> Iterator[Task]:
 _TASKS: dict[str, Callable[[Node, State], Iterator[Task]]] = {
     "file.managed": _file,
     "pinned.file": _file,
+    "program.managed": _file,
     "file.directory": _folder,
     "file.symlink": _link,
     "command.linked": _commands,

@@ -13,13 +13,14 @@ from harness.waiting import eventually
 
 @pytest.fixture
 def make(load, tmp_path):
-    def module(apply=lambda _mods, **_kwargs: {}, running=lambda: []):
+    def module(apply=lambda _mods, **_kwargs: {}, running=lambda: [], jobs=("state.apply",)):
         functions = {"state.apply": apply, "state.running": running}
         waits = load("_modules/waits")
         waits.FOLDER = tmp_path / "waits"
         functions |= {f"waits.{name}": getattr(waits, name) for name in ("recorded", "note", "follow")}
         loaded = load("_modules/states", salt=functions)
         loaded.LOCK = tmp_path / "lock"
+        loaded.__utils__ = {"minion.running": lambda _opts: [{"fun": each} for each in jobs]}
         return loaded
 
     return module
@@ -55,6 +56,10 @@ def test_a_run_that_was_started_by_hand_is_waited_for(make):
     answers = [["The function state.apply is running as PID 7"], []]
     assert make(lambda mods, **_kwargs: mods, lambda: answers.pop(0)).apply("base") == "base"
     assert answers == []
+
+
+def test_salt_is_asked_for_its_runs_only_while_it_has_one(make):
+    assert make(running=pytest.fail, jobs=["states.apply", "dry_run.states", "test.ping"]).running() == []
 
 
 def test_running_tells_of_our_runs_and_of_others(make):
