@@ -19,12 +19,13 @@ from pathlib import Path
 from bootstrap.base import file_lock, paths
 from bootstrap.base.errors import ArtifactError
 from bootstrap.base.events import READY
-from bootstrap.base.process import Progress, stream
+from bootstrap.base.process import Progress, run, stream
 from bootstrap.topology import debian
 
 LOCK = paths.CHECKOUT / "packaging" / "salt" / "requirements.lock"
 BUILD_CONSTRAINTS = paths.CHECKOUT / "packaging" / "salt" / "build-constraints.txt"
 INSTALLER = paths.CHECKOUT / "packaging" / "salt" / "install.sh"
+_WHEELS_SCRIPT = Path(__file__).with_name("pip_wheels.py")
 _FETCH_SECONDS = 900.0
 # Built without a download first, for which pip would set up the tools of the build a second time.
 _SOURCE_ONLY = {"salt"}
@@ -62,7 +63,8 @@ def fill(folder: Path, lock: Path, stamp: str, pythons: Iterable[str] = debian.P
     for name in _SOURCE_ONLY & wanted.keys():
         _pip_locked("wheel", [wanted.pop(name)], folder)
         _require_universal(name, folder)
-    for python in pythons:
+    wanted = _fetch_wheels(wanted, folder, pythons)
+    for python in pythons if wanted else ():
         _download(wanted, folder, python)
         _build(folder)
         universal = {_project(wheel.name) for wheel in folder.glob("*-none-any.whl")}
@@ -118,6 +120,17 @@ def _copy_shared(wanted: Mapping[str, str], house: Path, folder: Path) -> dict[s
                 (folder / name).write_bytes(content)
             del rest[project]
     return rest
+
+
+def _fetch_wheels(wanted: Mapping[str, str], folder: Path, pythons: Sequence[str]) -> dict[str, str]:
+    """Fetch the wheels that the index lists with their locked hashes, and return the remaining projects."""
+    with tempfile.NamedTemporaryFile("w", suffix=".txt", encoding="utf-8") as file:
+        file.write("\n".join(wanted.values()))
+        file.flush()
+        platforms = ",".join(f"{name}_x86_64" for name in _PLATFORMS)
+        command = [sys.executable, "-P", str(_WHEELS_SCRIPT), file.name, str(folder), ",".join(pythons), platforms]
+        found = set(map(_project, run(command, timeout=_FETCH_SECONDS).out.split()))
+    return {name: lines for name, lines in wanted.items() if name not in found}
 
 
 def _download(wanted: Mapping[str, str], folder: Path, python: str) -> None:

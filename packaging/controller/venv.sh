@@ -59,18 +59,28 @@ fi
 
 echo "preparing $venv" >&2
 "$python" -m venv --clear --without-pip "$venv"
-# Python's own pip, run from its wheel, installs the locked one. Debian has this wheel in a folder of its own.
+# Python's own pip installs the locked one. Debian has this wheel in a folder of its own.
 pip=$("$python" -c '
 import ensurepip, pathlib, sysconfig
 folders = sysconfig.get_config_var("WHEEL_PKG_DIR"), pathlib.Path(ensurepip.__file__).with_name("_bundled")
-print(next(wheel for folder in folders if folder for wheel in pathlib.Path(folder).glob("pip-*.whl")))')/pip
+print(next(wheel for folder in folders if folder for wheel in pathlib.Path(folder).glob("pip-*.whl")))')
+# It runs three times, and only an unpacked one keeps its bytecode.
+scratch=$venv/scratch
+"$python" -m zipfile --extract "$pip" "$scratch"
+
+# If this finds every wheel, pip need not read the index. Otherwise pip fetches them, and reports what fails.
+wheels=$scratch/wheels
+mkdir -p "$wheels"
+fetched=$(PYTHONPATH=$scratch "$venv/bin/python" -P bootstrap/artifacts/pip_wheels.py "$lock" "$wheels" 2>/dev/null | wc -l)
+set --
+if [ "$fetched" = "$(grep -c '^[a-z]' "$lock")" ]; then set -- --no-index --find-links="$wheels"; fi
 
 # pip uses one processor, so two of them install half of the lock each.
 # Bytecode is left out: Python writes what it uses, and most of these files are never imported.
 for half in 0 1; do
     awk -v half=$half '/^[a-z]/ { count++ } count % 2 == half' "$lock" >"$venv/half-$half.lock"
 done
-printf '%s\0' "$venv"/half-?.lock | quietly xargs --null --max-procs=2 --max-args=1 "$venv/bin/python" "$pip" install \
-    --disable-pip-version-check --no-compile --no-deps --ignore-installed --require-hashes --requirement
-rm "$venv"/half-?.lock
+printf '%s\0' "$venv"/half-?.lock | quietly xargs --null --max-procs=2 --max-args=1 "$venv/bin/python" "$scratch/pip" install \
+    --disable-pip-version-check --no-compile --no-deps --ignore-installed --require-hashes "$@" --requirement
+rm -r "$venv"/half-?.lock "$scratch"
 quietly "$venv/bin/pip" install --disable-pip-version-check --no-deps --no-build-isolation --editable .

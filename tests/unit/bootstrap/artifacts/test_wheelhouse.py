@@ -32,6 +32,7 @@ tool==1 --hash=sha256:00
 @pytest.fixture
 def lock(tmp_path, monkeypatch):
     monkeypatch.setenv("UTOPIA_CACHE_DIR", str(tmp_path / "cache"))
+    monkeypatch.setattr(wheelhouse, "run", lambda argv, **_: Result(argv[0], 0, "", ""))  # it leaves all to pip
     file = tmp_path / "requirements.lock"
     file.write_text(LOCK)
     return file
