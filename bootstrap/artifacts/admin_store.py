@@ -27,7 +27,7 @@ from bootstrap.base.errors import ArtifactError, DiskFullError
 from bootstrap.base.events import READY
 from bootstrap.base.process import Progress, Result
 from bootstrap.ssh.hosts import Hosts
-from bootstrap.topology import catalogue
+from bootstrap.topology import catalogue, component_settings
 from bootstrap.topology.catalogue import Entry
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, Cluster
 from bootstrap.topology.plan import Plan, builds_on_admin
@@ -85,6 +85,7 @@ class AdminStore:
         self.warnings: list[str] = []
         self.on_wheels: Callable[[], object] = lambda: None  # called when a running build has Salt's wheels
         self._hosts, self._progress = hosts, progress
+        self._packages = _packages_of_admin(cluster)
         self._base = cluster.settings.get(BASE_ROLE, {})
         self._here = Store(entries=catalogue.chosen(catalogue.load(), cluster.versions))
 
@@ -231,7 +232,7 @@ find sha256 -type f -print0 | xargs -0 -r -n 1 -P 4 sha256sum
 
         self._progress("", f"building on {self.node} (once)")
         entries = [_for_node(entry) for entry in self._here.entries.values()]
-        order = {"entries": entries, "names": names, "refresh": refresh, "served": _SERVED}
+        order = {"entries": entries, "names": names, "refresh": refresh, "served": _SERVED, "packages": self._packages}
         kit, script = build_kit.pack(order, self._base, _WORK), build_kit.script(_CACHE, _WORK)
         done = self._hosts.run(self.node, script, sudo=True, stdin=kit, timeout=_BUILD_SECONDS, on_line=hear)
         if not failure:
@@ -262,6 +263,14 @@ find sha256 -type f -print0 | xargs -0 -r -n 1 -P 4 sha256sum
 
     def _require(self, result: Result, what: str) -> None:
         result.require(ArtifactError, what, where=f"{self.node}:{_CACHE}")
+
+
+def _packages_of_admin(cluster: Cluster) -> list[str]:
+    """Return the packages that the roles of the admin node name, for any release of Debian."""
+    roles = (BASE_ROLE, *cluster.with_role(ADMIN_ROLE)[0].roles)
+    components = {name for role in roles for name in cluster.roles[role].beside_roles(roles).components}
+    settings = (component_settings.of(cluster, name) for name in components)
+    return sorted(set[str]().union(*map(component_settings.packages, settings)))
 
 
 def _for_node(entry: Entry) -> dict[str, Any]:

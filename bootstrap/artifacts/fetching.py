@@ -20,6 +20,7 @@ from bootstrap.topology.catalogue import Entry, Source
 
 MIRROR_VARIABLE = "UTOPIA_MIRROR"
 PLAIN = ("url", "mirror")  # kinds of sources that need no client
+CLIENTS = ("maven", "node-package-json", "nodejs", "npm")  # the packages that the others may need
 _PIECE = 1 << 20
 _STALL_SECONDS = 60.0
 _PIP_SECONDS = 900.0

@@ -16,7 +16,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from bootstrap.artifacts import apt_sources, base_image, debian_system, wheelhouse
+from bootstrap.artifacts import apt_sources, base_image, build_tools, debian_system, wheelhouse
 from bootstrap.artifacts.store import Store
 from bootstrap.base import engine, paths
 from bootstrap.base.errors import OperatorError
@@ -36,9 +36,11 @@ def main(order: Mapping[str, Any]) -> int:
     for scheme, proxy in apt_sources.proxies().items():  # mmdebstrap does not read apt's configuration
         os.environ[f"{scheme}_proxy"] = proxy
     try:
-        if order["refresh"]:
-            base_image.refresh(store, _progress)
-        _fill(store, order["names"])
+        _install({"update-ca-certificates": "ca-certificates"})
+        with build_tools.removed_afterwards(order["packages"], _progress, lambda text: _print({"warning": text})):
+            if order["refresh"]:
+                base_image.refresh(store, _progress)
+            _fill(store, order["names"])
     except OperatorError as error:
         _print({"error": error.as_json()})
         return error.status
@@ -48,7 +50,6 @@ def main(order: Mapping[str, Any]) -> int:
 
 def _fill(store: Store, names: list[str]) -> None:
     """Start each build as soon as it has its tools. Those for images come first: they are small, and images slow."""
-    _install({"update-ca-certificates": "ca-certificates"})
     waiting = {name: store.programs([name]) for name in names if name != _SERVICE_WHEELS}
     everything = store.programs(names)
     of_images = {program: package for program, package in everything.items() if program in debian_system.PROGRAMS}

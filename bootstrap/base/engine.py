@@ -89,6 +89,13 @@ def install(programs: Mapping[str, str], progress: Progress, *, why: str) -> Non
             _install(packages, progress, why)
 
 
+def purge(packages: Sequence[str]) -> None:
+    """Remove packages with their settings, as root. Raise EngineError."""
+    if packages:
+        with not_stopped_early():
+            _apt(_apt_get("purge", "--yes", *packages), lambda _node, _text: None)
+
+
 @contextmanager
 def needed_later(programs: Mapping[str, str]) -> Iterator[None]:
     """Let a message about missing packages in the block name these too, so that the user installs all at once."""

@@ -22,6 +22,12 @@ def of(cluster: Cluster, component: str) -> dict[str, Any]:
     return merged(defaults_in(cluster, component), cluster.settings.get(component, {}))
 
 
+def packages(values: Mapping[str, Any]) -> set[str]:
+    """Return the packages that the settings of a component name, for any release of Debian."""
+    single = [values["package"]] if "package" in values else []
+    return set(single).union(values.get("packages") or (), *values.get("packages_of", {}).values())
+
+
 def of_all(cluster: Cluster) -> dict[str, dict[str, Any]]:
     """Return the settings of every component. Some read those of a component that the environment does not have."""
     names = (*components(), *(role.name for role in cluster.own_roles))

@@ -123,6 +123,5 @@ def _packages(settings: Mapping[str, Any]) -> set[str]:
     found = set(table()["packages"])
     for name, chosen in settings.items():
         for values in (chosen, component_settings.defaults(name)):
-            found.update(values.get("packages") or (), *values.get("packages_of", {}).values())
-            found.update([values["package"]] if "package" in values else ())
+            found.update(component_settings.packages(values))
     return found

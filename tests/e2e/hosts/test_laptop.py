@@ -139,6 +139,12 @@ def test_the_host_has_memory_left_for_applications(laptop: Laptop, network: Rent
     say(host_memory.check(lambda command: network.provider.run(HOST, command)))
 
 
+def test_the_host_keeps_no_build_tools(laptop: Laptop, network: RentedNetwork) -> None:
+    found = network.provider.run(HOST, "for name in cc gcc g++ mvn node mmdebstrap java; do command -v $name; done")
+    assert found.split() == ["/usr/bin/java"]
+    assert "Remv" not in network.provider.run(HOST, "apt-get --simulate autoremove")
+
+
 def test_a_deployment_prints_a_command_that_reaches_it(laptop: Laptop, cart: str) -> None:
     assert answer(laptop, cart) == "It works!\n"
 
