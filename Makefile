@@ -164,7 +164,7 @@ bench-nomad: .venv/ready  ## deployments and memory against Nomad, on the enviro
 bench-traefik: .venv/ready  ## HTTPS requests and their log against Traefik, on one host; needs root and wrk
 	@$(BIN)/python tests/bench/bench_traefik.py $(ARGS)
 
-bench-host: .venv/ready  ## the first setup and the idle cost of one host, against release 0.4.0
+bench-host: .venv/ready  ## the first setup and the idle cost of one host, against release 0.5.0
 	@$(BIN)/python tests/bench/bench_host.py $(ARGS)
 
 bench-applications: .venv/ready  ## 100 applications against 10 on one host, and a reboot
@@ -198,7 +198,7 @@ bench-nodes: .venv/ready  ## the admin node's CPU time with 100 and 1,000 simula
 	@$(BIN)/python tests/bench/bench_nodes.py
 
 bench-first-run: .venv/ready  ## `make cluster` from nothing, against the last release; REMOVE=yes first removes ALL local machines and images
-	@$(BIN)/python tests/bench/bench_first_run.py $(if $(filter yes,$(REMOVE)),--remove)
+	@$(BIN)/python tests/bench/bench_first_run.py $(if $(filter yes,$(REMOVE)),--remove) $(if $(ROUNDS),--rounds $(ROUNDS))
 
 destroy: .venv/ready  ## remove the machines of ENV
 	@$(BIN)/bootstrap destroy --env $(ENV)

@@ -40,6 +40,7 @@ NEED_SALT = {
         "Every artifact",  # reads the pillar
     ),
 }
+GOALS = {"first run": 0.6, "second run": 0.1}
 T = TypeVar("T")
 
 
@@ -166,10 +167,11 @@ def report(costs: list[Cost]) -> None:
             median(cost.machines_mb for cost in same),
         )
     table(list(medians.values()))
-    for run in ("first run", "second run"):
+    for run, goal in GOALS.items():
         ours, theirs = medians[f"{run}, Utopia"], medians[f"{run}, Ansible"]
         seconds, cpu = ours.seconds / theirs.seconds, ours.cpu_seconds / theirs.cpu_seconds
         print(f"{run}, Utopia / Ansible with Mitogen: {seconds:.2f}x the time, {cpu:.2f}x the CPU seconds")
+        print(f"    the goal is {goal}x the time")
 
 
 if __name__ == "__main__":

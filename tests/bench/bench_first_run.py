@@ -1,5 +1,7 @@
 """Time `make cluster` on a fresh machine, and its second run: the last commit against the last release, in turn.
 
+    make bench-first-run [ROUNDS=3]
+
 Each run gets a new checkout without `.venv`, and empty caches: ours, and those of pip, Maven and npm. Docker and the
 build tools are installed before, and are not timed. The engine must have no machines or images of ours.
 """
@@ -13,6 +15,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -27,7 +30,7 @@ from bootstrap.drivers import image
 from bootstrap.drivers.docker_cli import docker
 
 OLDER = [commit for version, commit in COMMITS.items() if version != __version__][-1]
-GOAL, GOAL_AGAIN = 0.7, 0.4
+GOAL, GOAL_AGAIN = 0.6, 0.5
 REPEATS = 3
 COMMAND = ("make", "cluster")
 _OF_THE_CALLER = ("ENV", "MAKEFLAGS", "MAKELEVEL", "MFLAGS", "PYTHONPATH", "VIRTUAL_ENV")
@@ -109,6 +112,11 @@ def measure(commit: str) -> Timing:
     return timing
 
 
+def alternating(sides: Sequence[str], rounds: int) -> list[str]:
+    """Return the turns of all rounds. The side that ends a round begins the next one."""
+    return [side for number in range(rounds) for side in sides[:: -1 if number % 2 else 1]]
+
+
 def line(timing: Timing) -> str:
     """Return the result of a run."""
     failed = f", FAILED with status {timing.status}" if timing.status else ""
@@ -120,22 +128,28 @@ def main() -> int:
     """Return 1 if a run has failed, and 2 if something is in the way."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--remove", action="store_true", help="first remove ALL local machines and images of ours")
-    remove = parser.parse_args().remove
+    parser.add_argument("--rounds", type=int, choices=range(1, 10), default=3)
+    args = parser.parse_args()
     engine.ensure(lambda _node, text: print(text), image.programs())
     if found := ours():
-        print("removing:" if remove else "in the way:", *found, sep="\n    ", flush=True)
-        if not remove:
+        print("removing:" if args.remove else "in the way:", *found, sep="\n    ", flush=True)
+        if not args.remove:
             print("To remove them with their data, and then measure: make bench-first-run REMOVE=yes")
             return 2
         clean()
     engine.install(image.programs(), lambda _node, text: print(text), why="both runs need it")
     head = subprocess.check_output(["git", "rev-parse", "--short=8", "HEAD"], cwd=paths.CHECKOUT, text=True).strip()
-    new, old = measure(head), measure(OLDER)  # what the first run leaves in other caches helps the older one
-    print(f"\n{line(new)}\n{line(old)}")
-    if new.status or old.status:
+    # What the first run leaves in other caches helps the older one.
+    timings = [measure(commit) for commit in alternating((head, OLDER), args.rounds)]
+    print("", *map(line, timings), sep="\n")
+    if any(timing.status for timing in timings):
         return 1
-    print(f"{new.seconds / old.seconds:.2f} times as long; the goal is {GOAL}")
-    print(f"the second run: {new.again / old.again:.2f} times as long; the goal is {GOAL_AGAIN}")
+    for figure, title, goal in (("seconds", "first run", GOAL), ("again", "second run", GOAL_AGAIN)):
+        new, old = (
+            statistics.median(getattr(each, figure) for each in timings if each.commit == commit)
+            for commit in (head, OLDER)
+        )
+        print(f"{title}: {new:.1f} s against {old:.1f} s, {new / old:.2f} times; the goal is {goal}")
     return 0
 
 

@@ -1,6 +1,6 @@
-"""Measure the first setup of one host, and then its idle processor time: the checkout against release 0.4.0, in turn.
+"""Measure the first setup of one host, and then its idle processor time: the checkout against release 0.5.0, in turn.
 
-    python tests/bench/bench_host.py [--rounds 1] [--warm-up 90] [--seconds 60]
+    python tests/bench/bench_host.py [--rounds 3] [--warm-up 90] [--seconds 60]
 
 The host is a container with bare Debian and the memory of a 4 GB machine. It gets `bootstrap init --host` and
 `bootstrap cluster`. The operator's cache is empty, so the time includes the builds on the host. Nothing else should run
@@ -24,7 +24,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
 
-from bench_first_run import busy_seconds, environment
+from bench_first_run import alternating, busy_seconds, environment
 from clients import host_memory
 from labs.bare_hosts import JUMP, USER, Bare, BareHosts
 from labs.lab import Run
@@ -34,8 +34,8 @@ from bootstrap.drivers.docker_cli import docker
 from bootstrap.ssh import known_hosts
 from bootstrap.state import journal
 
-OLDER, NEW = "0.4.0", "checkout"
-GOAL_SETUP, GOAL_IDLE = 0.7, 0.5
+OLDER, NEW = "0.5.0", "checkout"
+GOAL_SETUP, GOAL_IDLE = 0.6, 1.0
 NAME, NETWORK, ADDRESS = "bench-host", "172.30.166.0/24", "172.30.166.10"
 HOST = JUMP  # the only name that lets the operator in directly
 WHOLE, COMPUTER = "whole host", "this computer, with its kernel"
@@ -163,7 +163,7 @@ def report(old: Sequence[Result], new: Sequence[Result]) -> bool:
 def main() -> int:
     """Return 1 if a goal is missed."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rounds", type=int, default=1)
+    parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--warm-up", type=float, default=90, help="seconds between the setup and the measurement")
     parser.add_argument("--seconds", type=float, default=60, help="of the measurement; timers need whole minutes")
     args = parser.parse_args()
@@ -172,9 +172,8 @@ def main() -> int:
     sys.stdout.reconfigure(line_buffering=True)
     programs = {NEW: Path(sys.executable).parent, OLDER: OlderRelease(OLDER).folder / ".venv/bin"}
     results: dict[str, list[Result]] = {name: [] for name in programs}
-    for _round in range(args.rounds):
-        for name, folder in programs.items():  # what the first leaves in a mirror's cache helps the older one
-            results[name].append(measure(name, folder / "bootstrap", args.warm_up, args.seconds))
+    for name in alternating(list(programs), args.rounds):  # what the first leaves in a cache helps the older one
+        results[name].append(measure(name, programs[name] / "bootstrap", args.warm_up, args.seconds))
     return int(not report(results[OLDER], results[NEW]))
 
 
