@@ -6,7 +6,7 @@ PYTEST  = $(BIN)/python -m pytest tests --part=$@
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-guests test-nightly test-all test-status test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-host bench-applications bench-endurance bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run destroy destroy-local clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-guests test-nightly test-all test-status test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-applications bench-endurance bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run destroy destroy-local clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -163,6 +163,9 @@ bench-nomad: .venv/ready  ## deployments and memory against Nomad, on the enviro
 
 bench-traefik: .venv/ready  ## HTTPS requests and their log against Traefik, on one host; needs root and wrk
 	@$(BIN)/python tests/bench/bench_traefik.py $(ARGS)
+
+bench-index: .venv/ready  ## the bytes of a request in the log index, against release 0.5.0; needs root
+	@$(BIN)/python tests/bench/bench_index.py $(ARGS)
 
 bench-host: .venv/ready  ## the first setup and the idle cost of one host, against release 0.5.0
 	@$(BIN)/python tests/bench/bench_host.py $(ARGS)

@@ -22,6 +22,7 @@ from bootstrap.topology import config
 from busy_host.growth import Usage
 
 _HERE = Path(__file__).parent
+BUSY = _HERE / "busy"
 
 
 class Host:
@@ -84,10 +85,10 @@ def add_option(parser: argparse.ArgumentParser) -> None:
 
 
 @contextmanager
-def opened(running: Host | None) -> Iterator[Host]:
+def opened(running: Host | None, spec: Path = BUSY) -> Iterator[Host]:
     """Yield the running host. Without one, create a host, and destroy it afterwards."""
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-    host = running or Host(str(_HERE / "busy"))
+    host = running or Host(str(spec))
     with ExitStack() as stack:
         if not running:
             stack.callback(subprocess.run, [*lab.BOOTSTRAP, "destroy", "--env", host.spec], check=True)
