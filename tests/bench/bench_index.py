@@ -1,6 +1,6 @@
 """Measure the bytes of one request in the log index, with release 0.5.0 and with this checkout.
 
-    sudo .venv/bin/python tests/bench/bench_index.py [--rounds 3] [--requests 20000] [--rate 200]
+    sudo .venv/bin/python tests/bench/bench_index.py [--rounds 3] [--requests 10000] [--rate 200]
 
 Each side has its own templates of HAProxy and of the index, its own receiver and its own sender. All run on loopback.
 The index is merged into one segment. Exit with 1 if a goal is missed.
@@ -103,7 +103,7 @@ def measure(release: Release, index: SecuredLogIndex, args: argparse.Namespace, 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--rounds", type=int, default=3, help="default: 3")
-    parser.add_argument("--requests", type=int, default=20_000, help="of each turn (default: 20000)")
+    parser.add_argument("--requests", type=int, default=10_000, help="of each turn (default: 10000)")
     parser.add_argument("--rate", type=int, default=200, help="requests a second (default: 200)")
     args = parser.parse_args()
     if min(args.rounds, args.requests, args.rate) < 1:

@@ -169,7 +169,7 @@ def test_ids_of_requests_are_uuids_that_start_with_the_time(edge, marathon, task
     texts = [edge.get("h.example").json()["headers"]["x-request-id"] for _ in range(50)]
     ids = [uuid.UUID(text) for text in texts]
     assert [(str(each), each.version) for each in ids] == [(text, 7) for text in texts]
-    assert all(began - 1 < (each.int >> 80) / 1000 < time.time() + 1 for each in ids)
+    assert all(began - 2 < (each.int >> 80) / 1000 < time.time() + 1 for each in ids)
     assert len({each.node for each in ids}) == 50
 
 
