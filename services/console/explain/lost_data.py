@@ -15,7 +15,7 @@ from services.console.records.documents import Json
 
 SHORT = "its data folder was lost"
 _SECONDS = 3.0  # `status` must answer without the host
-_KEPT_SECONDS = 30.0  # each request starts a program on the host, and pages ask every second
+_KEPT_SECONDS = 30.0  # each request is work for the host, and pages ask every second
 
 
 async def host(console: Console, app: App) -> str:

@@ -35,7 +35,7 @@ class Patience(NamedTuple):
     kept: float
 
 
-STATUS = Patience(1.5, 30.0)  # each request starts a program on the host, and pages ask every few seconds
+STATUS = Patience(1.5, 30.0)  # each request is work for the host, and pages ask every few seconds
 PLAN = Patience(3.0, 0.0)
 
 

@@ -14,7 +14,7 @@ from services.console.platform import data_service
 from services.console.platform.context import Console
 from services.console.settings import Settings
 
-KEPT_SECONDS = 4.0  # each request starts a program on the host
+KEPT_SECONDS = 4.0  # each request is work for the host
 _SECONDS, _WAIT = 6.0, 4.5  # for the request, and for its viewers
 BRIEF, _RECENT = 1.0, 15.0  # s. Pages cannot wait for a slow host, so they get its last answer while that is recent
 
