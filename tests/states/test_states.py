@@ -14,6 +14,7 @@ from bootstrap.cli.cluster import services
 from bootstrap.topology import config, plan
 
 ENVIRONMENTS = sorted({path.parent.name for path in (paths.PILLAR / "env").glob("*/cluster.yaml")} - {"originals"})
+FILES = ("file", "program")
 EXPENSIVE = {"creates", "onlyif", "unless"}  # Salt loads all its modules for them (salt/_states/once.py)
 
 
@@ -165,7 +166,7 @@ def test_the_mark_looks_at_every_file_the_service_reads(rendered):
         reloads = {path for c in answer["chunks"] if c["fun"] == "reloaded" for path in c["files"]}
         for chunk in answer["chunks"]:
             component = chunk["__sls__"].split(".")[0]
-            if component in marks and chunk["state"] == "file" and str(chunk.get("source", "")).startswith("salt://"):
+            if component in marks and chunk["state"] in FILES and str(chunk.get("source", "")).startswith("salt://"):
                 known = marks[component] | reloads | REREAD
                 assert chunk["name"] in known or chunk.get("replace") is False, f"{node}: {chunk['__id__']}"
 
@@ -185,7 +186,7 @@ def test_a_unit_that_changes_is_read_again(rendered):
 def test_secrets_reach_only_private_files(rendered):
     found = set()
     for node, answer in rendered.items():
-        modes = {c["name"]: c for c in answer["chunks"] if c["state"] == "file"}
+        modes = {c["name"]: c for c in answer["chunks"] if c["state"] in FILES}
         for path, text in answer["files"].items():
             if "secret-of-" in text or "superDigest" in text:  # the key of a certificate is one, too
                 chunk = modes[path]
@@ -202,7 +203,7 @@ def test_no_state_carries_a_secret_in_its_arguments(rendered):
 
 def test_rendered_files_say_where_to_edit_them(rendered):
     for node, answer in rendered.items():
-        sources = {c["name"]: c["source"] for c in answer["chunks"] if "source" in c and c["state"] == "file"}
+        sources = {c["name"]: c["source"] for c in answer["chunks"] if "source" in c and c["state"] in FILES}
         secrets = {"/etc/mesos/zk", "/etc/mesos/executor-key"}  # read whole by Mesos: no room for a comment
         secrets |= {path for path in answer["files"] if path.endswith(("-login", "-password", "-secret", ".pem"))}
         for path, text in answer["files"].items():
