@@ -85,11 +85,12 @@ def test_the_key_for_executors(damaged, tmp_path, name):
 def test_half_a_record_of_a_job_that_starts(load, tmp_path):
     errors = [type("SaltDeserializationError", (Exception,), {})()]
 
-    def running():
+    def running(_opts):
         if errors:
             raise errors.pop()
         return []
 
-    states = load("_modules/states", salt={"state.running": running})
+    states = load("_modules/states")
+    states.__utils__ = {"minion.running": running}
     states.LOCK = tmp_path / "lock"
     assert (states.running(), errors) == ([], [])
