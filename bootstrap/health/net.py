@@ -171,6 +171,8 @@ def words(error: Exception) -> str:
     if isinstance(error, ssl.SSLCertVerificationError):
         foreign = f"its certificate is not of this environment's CA ({error.verify_message})"
         return _CERTIFICATE.get(error.verify_code, foreign)
+    if isinstance(error, ssl.SSLEOFError | ssl.SSLZeroReturnError):  # as when a busy server gives up a handshake
+        return _WORDS[errno.ECONNRESET]
     if isinstance(error, ssl.SSLError):
         return "does not speak TLS"
     if isinstance(error, TimeoutError):

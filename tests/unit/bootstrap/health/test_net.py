@@ -60,8 +60,10 @@ def test_the_remedy_for_an_expired_certificate_is_a_run():
     assert found.next_step == "bootstrap cluster --env small"
 
 
-@pytest.mark.parametrize(("answer", "words"), [(b"", "cut the connection"), (b"SSH-2.0\r\n", "does not speak HTTP")])
-def test_no_answer_is_not_another_protocol(answer, words):
+@pytest.mark.parametrize("protocol", ["HTTP", "TLS"])
+@pytest.mark.parametrize(("answer", "words"), [(b"", "cut the connection"), (b"SSH-2.0\r\n", "does not speak {}")])
+def test_no_answer_is_not_another_protocol(tmp_path, protocol, answer, words):
+    (ca := tmp_path / "ca.pem").write_bytes(certificate("node"))
     with socket.create_server(("127.0.0.1", 0)) as server:
 
         def serve() -> None:
@@ -70,5 +72,5 @@ def test_no_answer_is_not_another_protocol(answer, words):
                 connection.sendall(answer)
 
         threading.Thread(target=serve, daemon=True).start()
-        with pytest.raises(net.UnansweredError, match=words):
-            net.get(*server.getsockname(), "/", seconds=60)
+        with pytest.raises(net.UnansweredError, match=words.format(protocol)):
+            net.get(*server.getsockname(), "/", ca=ca if protocol == "TLS" else None, seconds=60)
