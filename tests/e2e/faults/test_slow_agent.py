@@ -17,7 +17,8 @@ from utopia.client.console import connection, environments
 
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 
-TEAM, SECONDS = "e2e-slow", 40
+TEAM = "e2e-slow"
+SECONDS = 62  # consoles keep an answer for 30 s, so each period has two new ones
 CGROUPS = Path("/sys/fs/cgroup")
 
 
