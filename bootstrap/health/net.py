@@ -171,10 +171,9 @@ def words(error: Exception) -> str:
     if isinstance(error, ssl.SSLCertVerificationError):
         foreign = f"its certificate is not of this environment's CA ({error.verify_message})"
         return _CERTIFICATE.get(error.verify_code, foreign)
-    if isinstance(error, ssl.SSLEOFError | ssl.SSLZeroReturnError):  # as when a busy server gives up a handshake
-        return _WORDS[errno.ECONNRESET]
     if isinstance(error, ssl.SSLError):
-        return "does not speak TLS"
+        is_cut = isinstance(error, ssl.SSLEOFError | ssl.SSLZeroReturnError)  # a busy server gives up a handshake
+        return _WORDS[errno.ECONNRESET] if is_cut else "does not speak TLS"
     if isinstance(error, TimeoutError):
         return "does not answer in time"
     if isinstance(error, http.client.HTTPException) and not isinstance(error, http.client.RemoteDisconnected):
