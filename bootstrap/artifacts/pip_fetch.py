@@ -9,22 +9,33 @@ import html
 import importlib
 import re
 import sys
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
+from typing import Any
 from urllib.parse import unquote, urljoin, urlsplit
+
+
+@contextmanager
+def index() -> Iterator[tuple[Any, Callable[[str], list[str]]]]:
+    """Yield pip's session, and a function that returns the addresses of a project's pages."""
+    # Not an import statement: mypy would check all of pip, which has more modules than `bootstrap`.
+    command = importlib.import_module("pip._internal.commands").create_command("download")
+    options, _ = command.parse_args(["placeholder"])
+    with command.main_context():
+        session = command.get_default_session(options)
+        scope = command._build_package_finder(options, session).search_scope
+        yield (
+            session,
+            lambda project: [url for url in scope.get_index_urls_locations(project) if url.startswith("http")],
+        )
 
 
 def fetch(project: str, file: str, target: Path) -> str:
     """Write `target` and return "", or return the error."""
-    # Not an import statement: mypy would check all of pip, which has more modules than `bootstrap`.
-    command = importlib.import_module("pip._internal.commands").create_command("download")
-    options, _ = command.parse_args(["placeholder"])
-    normalised = re.sub(r"[-_.]+", "-", project).lower()
-    with command.main_context():
-        session = command.get_default_session(options)
-        finder = command._build_package_finder(options, session)
-        pages = [url for url in finder.search_scope.get_index_urls_locations(normalised) if url.startswith("http")]
+    with index() as (session, pages):
         tried = []
-        for page in pages:
+        for page in pages(re.sub(r"[-_.]+", "-", project).lower()):
             answer = session.get(page, headers={"Accept": "text/html"})
             if answer.status_code != 200:
                 tried.append(f"{_named(page)}: HTTP {answer.status_code}")

@@ -1,10 +1,10 @@
-"""Download the wheels of a lock file: `python pip_wheels.py LOCK FOLDER [PYTHON,... PLATFORM,...]`.
+"""Download the wheels of a lock file: `python -m bootstrap.artifacts.pip_wheels LOCK FOLDER [PYTHON,... PLATFORM,...]`.
 
 pip examines every file of every release of a project, which takes five times the work of the downloads. Here the
 locked hashes choose the files. This prints the projects that it has found for all these Pythons, by default for the
 running one. The caller leaves the others to pip, which also reports the errors.
 
-It uses pip's session like pip_fetch.py, and needs nothing but pip: it also runs before our own environment exists.
+It needs nothing but pip: it also runs before our own environment exists.
 """
 
 import hashlib
@@ -18,6 +18,8 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urljoin
 
+from bootstrap.artifacts import pip_fetch
+
 _AT_ONCE = 6
 _REQUIREMENT = re.compile(r"(?m)^([\w.-]+)==(.*(?:\n[ \t].*)*)")
 _LINK = re.compile(r'href="([^"#]+\.whl)#sha256=(\w{64})"')
@@ -26,29 +28,20 @@ _tags = importlib.import_module("pip._vendor.packaging.tags")  # see pip_fetch.p
 
 def fetch(lock: str, folder: Path, targets: Sequence[Sequence[Any]]) -> list[str]:
     """Return the projects whose wheels are now in `folder`. `targets`: the tags of each Python, the best first."""
-    command = importlib.import_module("pip._internal.commands").create_command("download")
-    options, _ = command.parse_args(["placeholder"])
     locked = {name: set(re.findall(r"sha256:(\w{64})", rest)) for name, rest in _REQUIREMENT.findall(lock)}
     ranks = [{tag: rank for rank, tag in enumerate(tags)} for tags in targets]
-    with command.main_context(), ThreadPoolExecutor(_AT_ONCE) as pool:
-        session = command.get_default_session(options)
+    with pip_fetch.index() as (session, pages), ThreadPoolExecutor(_AT_ONCE) as pool:
         session.auth.prompting = False
-        scope = command._build_package_finder(options, session).search_scope
 
         def is_fetched(project: str) -> bool:
-            pages = [url for url in scope.get_index_urls_locations(project) if url.startswith("http")]
             try:
-                links = dict(link for page in pages for link in _links(session, page, locked[project]))
+                links = dict(link for page in pages(project) for link in _links(session, page, locked[project]))
                 chosen = {_best(links, each) for each in ranks}
                 return all(url and _download(session, url, links[url], folder) for url in chosen)
             except OSError:  # pip tries again, and explains a failure
                 return False
 
-        return (
-            []
-            if options.no_index
-            else [name for name, done in zip(locked, pool.map(is_fetched, locked), strict=True) if done]
-        )
+        return [name for name, done in zip(locked, pool.map(is_fetched, locked), strict=True) if done]
 
 
 def _links(session: Any, page: str, hashes: Collection[str]) -> Iterator[tuple[str, str]]:

@@ -12,7 +12,8 @@ import re
 import shutil
 import sys
 import tempfile
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+import warnings
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -25,7 +26,6 @@ from bootstrap.topology import debian
 LOCK = paths.CHECKOUT / "packaging" / "salt" / "requirements.lock"
 BUILD_CONSTRAINTS = paths.CHECKOUT / "packaging" / "salt" / "build-constraints.txt"
 INSTALLER = paths.CHECKOUT / "packaging" / "salt" / "install.sh"
-_WHEELS_SCRIPT = Path(__file__).with_name("pip_wheels.py")
 _FETCH_SECONDS = 900.0
 # Built without a download first, for which pip would set up the tools of the build a second time.
 _SOURCE_ONLY = {"salt"}
@@ -51,19 +51,25 @@ def ensure(progress: Progress, lock: Path = LOCK, pythons: Iterable[str] = debia
     with made_once(target) as draft:
         if draft is not None:
             progress(of.lower(), f"fetching {of}'s wheels")
-            fill(draft, lock, target.name, pythons)
+            fill(draft, lock, target.name, pythons, lambda text: progress(of.lower(), text))
             progress(of.lower(), READY)
     return target
 
 
-def fill(folder: Path, lock: Path, stamp: str, pythons: Iterable[str] = debian.PYTHONS) -> None:
+def fill(
+    folder: Path,
+    lock: Path,
+    stamp: str,
+    pythons: Iterable[str] = debian.PYTHONS,
+    warn: Callable[[str], None] = warnings.warn,
+) -> None:
     """Write the packages of `lock` into `folder`, with checksums and the stamp. Raise ArtifactError."""
     pythons = tuple(pythons)
     wanted = _copy_shared(_requirements(lock), place(LOCK, pythons), folder)
     for name in _SOURCE_ONLY & wanted.keys():
         _pip_locked("wheel", [wanted.pop(name)], folder)
         _require_universal(name, folder)
-    wanted = _fetch_wheels(wanted, folder, pythons)
+    wanted = _fetch_wheels(wanted, folder, pythons, warn)
     for python in pythons if wanted else ():
         _download(wanted, folder, python)
         _build(folder)
@@ -122,14 +128,26 @@ def _copy_shared(wanted: Mapping[str, str], house: Path, folder: Path) -> dict[s
     return rest
 
 
-def _fetch_wheels(wanted: Mapping[str, str], folder: Path, pythons: Sequence[str]) -> dict[str, str]:
+def _fetch_wheels(
+    wanted: Mapping[str, str], folder: Path, pythons: Sequence[str], warn: Callable[[str], None]
+) -> dict[str, str]:
     """Fetch the wheels that the index lists with their locked hashes, and return the remaining projects."""
     with tempfile.NamedTemporaryFile("w", suffix=".txt", encoding="utf-8") as file:
         file.write("\n".join(wanted.values()))
         file.flush()
         platforms = ",".join(f"{name}_x86_64" for name in _PLATFORMS)
-        command = [sys.executable, "-P", str(_WHEELS_SCRIPT), file.name, str(folder), ",".join(pythons), platforms]
-        found = set(map(_project, run(command, timeout=_FETCH_SECONDS).out.split()))
+        words = [
+            "-m",
+            "bootstrap.artifacts.pip_wheels",
+            file.name,
+            str(folder.absolute()),
+            ",".join(pythons),
+            platforms,
+        ]
+        done = run([sys.executable, *words], timeout=_FETCH_SECONDS, cwd=Path(__file__).parents[2])
+    if not done.ok:
+        warn(f"the quick download failed, so pip fetches the wheels: {' '.join(done.tail(1))}")
+    found = set(map(_project, done.out.split()))
     return {name: lines for name, lines in wanted.items() if name not in found}
 
 

@@ -71,9 +71,12 @@ scratch=$venv/scratch
 # If this finds every wheel, pip need not read the index. Otherwise pip fetches them, and reports what fails.
 wheels=$scratch/wheels
 mkdir -p "$wheels"
-fetched=$(PYTHONPATH=$scratch "$venv/bin/python" -P bootstrap/artifacts/pip_wheels.py "$lock" "$wheels" 2>/dev/null | wc -l)
 set --
-if [ "$fetched" = "$(grep -c '^[a-z]' "$lock")" ]; then set -- --no-index --find-links="$wheels"; fi
+if ! PYTHONPATH=$scratch "$venv/bin/python" -m bootstrap.artifacts.pip_wheels "$lock" "$wheels" >"$wheels.out" 2>"$wheels.err"; then
+    echo "warning: the quick download failed, so pip fetches the wheels: $(tail -n 1 "$wheels.err")" >&2
+elif [ "$(wc -l <"$wheels.out")" = "$(grep -c '^[a-z]' "$lock")" ]; then
+    set -- --no-index --find-links="$wheels"
+fi
 
 # pip uses one processor, so two of them install half of the lock each.
 # Bytecode is left out: Python writes what it uses, and most of these files are never imported.

@@ -44,6 +44,14 @@ def test_warnings_of_pip_are_shown_only_if_it_fails(tmp_path: Path, status: int)
     assert (done.returncode != 0, "a warning of setuptools" in done.stderr) == (bool(status), bool(status))
 
 
+def test_a_failed_quick_download_is_reported_and_left_to_pip(tmp_path: Path) -> None:
+    program(
+        tmp_path / "pip", 'case "$*" in *pip_wheels*) echo other insides >&2; exit 1 ;; *--no-index*) exit 3 ;; esac'
+    )
+    done = make(tmp_path, PYTHON=str(python(tmp_path, "3.11")))
+    assert done.returncode == 0 and "so pip fetches the wheels: other insides" in done.stderr
+
+
 @pytest.mark.parametrize("failing", ["half-0", "half-1"])
 def test_both_halves_must_succeed(tmp_path: Path, failing: str) -> None:
     program(tmp_path / "pip", f'case "$*" in *{failing}*) exit 3 ;; esac')

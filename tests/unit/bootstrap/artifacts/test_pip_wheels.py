@@ -46,12 +46,12 @@ def index(tmp_path, monkeypatch):
         server.shutdown()
 
 
-def fetched(tmp_path, *locked):
+def fetched(tmp_path, *locked, warn=pytest.fail):
     """Return the files, and the projects that are left to pip."""
     (folder := tmp_path / "wheels").mkdir()
     hashes = "".join(f" \\\n    --hash=sha256:{digest(name)}" for name in locked)
     wanted = {"native-tool": f"Native.Tool==2{hashes}", "absent": f"absent==1{hashes}"}
-    rest = wheelhouse._fetch_wheels(wanted, folder, ["3.11", "3.13"])
+    rest = wheelhouse._fetch_wheels(wanted, folder, ["3.11", "3.13"], warn)
     return {path.name for path in folder.iterdir()}, [*rest]
 
 
@@ -75,3 +75,11 @@ def test_a_changed_file_is_left_to_pip(index, tmp_path):
 def test_the_operators_no_index_holds(index, tmp_path, monkeypatch):
     monkeypatch.setenv("PIP_NO_INDEX", "1")
     assert fetched(tmp_path, PURE) == (set(), ["native-tool", "absent"])
+
+
+def test_a_pip_with_other_insides_is_reported(index, tmp_path, monkeypatch):
+    (tmp_path / "pip.py").touch()
+    monkeypatch.setenv("PYTHONPATH", str(tmp_path))
+    warnings = []
+    assert fetched(tmp_path, PURE, warn=warnings.append) == (set(), ["native-tool", "absent"])
+    assert len(warnings) == 1 and "so pip fetches the wheels: ModuleNotFoundError" in warnings[0]
