@@ -1,25 +1,23 @@
 """One agent has a tenth of a core, while people watch its application."""
 
 import json
-import re
-import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
-from pathlib import Path
 
 import pytest
+from clients.control_group import cgroup_of
 from clients.marathon_api import IMAGE, SERVER
 from labs import lab
 from labs.applications import Application
 
+from bootstrap.drivers.docker_cli import docker
 from utopia.client.console import connection, environments
 
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 
 TEAM = "e2e-slow"
 SECONDS = 62  # consoles keep an answer for 30 s, so each period has two new ones
-CGROUPS = Path("/sys/fs/cgroup")
 
 
 @pytest.fixture
@@ -40,18 +38,6 @@ def slow(local, tmp_path):
             app.utopia("remove --yes", status=None)
         for node in local.with_role("mesos-agent"):
             watched.utopia(f"data remove --host {node.name} --yes", status=None)
-
-
-def docker(*words):
-    return subprocess.check_output(["docker", *words], text=True).strip()
-
-
-def counter(node):
-    """Return the file that counts the CPU time of the agent's answers. Reading it costs the agent nothing."""
-    top = CGROUPS / "unified" if (CGROUPS / "unified").exists() else CGROUPS
-    process = docker("inspect", "--format={{.State.Pid}}", lab.container(lab.NAME, node))
-    (own,) = re.findall(r"(?m)^0::/(.*)/init\.scope$", Path(f"/proc/{process}/cgroup").read_text())
-    return top / own / "system.slice/utopia-data.service/cpu.stat"
 
 
 def get(path):
@@ -89,7 +75,8 @@ def work_for(people, file):
 
 
 def test_ten_watchers_cost_a_slow_agent_as_much_as_one(restored, slow):
-    machine, file = lab.container(lab.NAME, slow), counter(slow)
+    machine = lab.container(lab.NAME, slow)
+    file = cgroup_of(machine) / "system.slice/utopia-data.service/cpu.stat"
     try:
         docker("update", "--cpu-period=100000", "--cpu-quota=10000", machine)
         alone, _ = work_for(1, file)
