@@ -34,7 +34,9 @@ class UpgradedDatabase:
         if self.had_archive:
             self._await_archive()
         self._write()
-        self.saved_at = int(time.time()) + 1
+        self.chosen, self.chosen_rows = int(time.time()) + 1, self.ledger.rows()
+        wait_for("the chosen second has passed", lambda: time.time() > self.chosen + 1, within=10)
+        self._write()
         self.lab.back_up()  # first, so that `renew` restores the database's own backup
         self._old("database", "backup")
         self.saved = self.ledger.rows()
@@ -61,9 +63,13 @@ class UpgradedDatabase:
         assert self.ledger.rows() == self.saved
         self.app.utopia(f"database restore --at {second} --yes")
         assert not self.ledger.missing()
+        self.restore_chosen_second()
+
+    def restore_chosen_second(self):
+        """Only the archive of the older release has that second. Its backups have later rows, too."""
         if self.had_archive:
-            self.app.utopia(f"database restore --at {self.saved_at} --yes")
-            assert self.ledger.rows() == self.saved
+            self.app.utopia(f"database restore --at {self.chosen} --yes")
+            assert self.ledger.rows() == self.chosen_rows < self.saved
 
     def _await_archive(self):
         wait_for("an archive", lambda: self.app.document("database backups")["archive"]["periods"], within=180, every=5)

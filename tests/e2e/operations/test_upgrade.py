@@ -14,6 +14,8 @@ from labs.next_day import expect_no_alert
 from labs.older_release import OlderRelease
 from labs.upgrade_lab import UpgradeLab
 from labs.upgraded_database import UpgradedDatabase
+from labs.upgraded_project import UpgradedProject
+from labs.upgraded_state import UpgradedState
 from labs.upgraded_trials import UpgradedTrials
 from releases.comparing import losses
 
@@ -105,6 +107,7 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
     lab.publish_registry()
     database = UpgradedDatabase(lab, tmp_path) if lab.number >= 4 else None
     trials = UpgradedTrials(lab, tmp_path) if lab.number >= 4 else None
+    project, state = (UpgradedProject(lab, tmp_path), UpgradedState(lab)) if lab.number >= 5 else (None, None)
     lab.set_up(tls=True)
     folder = tmp_path / "notes"
     folder.mkdir()
@@ -140,10 +143,8 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
     deploy("First text", "Second text")
     assert "Second text" in called_by_name(lab, "notes.shop")
     lab.on("agent-1", f"echo committed >{row}")
-    if database:
-        database.create()
-    if trials:
-        trials.create()
+    for part in filter(None, (project, database, trials)):  # `database` takes the platform's backup
+        part.create()
     before = stored()
     is_healthy(lab, lab.old.number)
 
@@ -154,6 +155,7 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
         steady_calls(lab, "notes.shop"),
         database.keeping_rows() if database else contextlib.nullcontext(),
         trials.answering() if trials else contextlib.nullcontext(),
+        project.calling() if project else contextlib.nullcontext(),
     ):
         lab.new("cluster").expect()
     assert list(losses(before, stored())) == []
@@ -170,11 +172,18 @@ def test_from_a_later_release_with_its_developers(lab, tmp_path):
         database.renew()
     if trials:
         trials.finish()
+    if project:
+        project.finish()
+        state.change()
     expect_no_alert(began, str(lab.path))
     a_newer_environment_is_refused(lab)
     if database:
         the_old_backup_restores(lab, database)
         assert list(losses(before, stored())) == []
+        database.restore_chosen_second()
+    if project:
+        project.expect_whole()
+        state.expect("second")  # the restore takes the site's folder as it is now
 
 
 def the_old_backup_restores(lab, database):
