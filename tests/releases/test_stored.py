@@ -46,7 +46,8 @@ def test_the_answers_are_the_same(version: str, name: str) -> None:
 @pytest.mark.parametrize("name", sorted({file.stem for file in files.FOLDER.glob("*/*.json")}))
 def test_no_later_release_lacks_a_record(name):
     recorded = files.versions(name)
-    assert recorded == files.versions()[-len(recorded) :]
+    due = [version for version in files.versions() if name not in ("python", "packaging") or version < "0.6"]
+    assert recorded == due[-len(recorded) :]  # later releases offer no further Python names
 
 
 def test_instances_of_the_first_release_that_the_second_stored_again() -> None:

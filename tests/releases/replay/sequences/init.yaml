@@ -87,3 +87,13 @@ env file:
     - cd cart && utopia init --config .env
     - utopia config import .env --except MAIL_PASSWORD
     - {run: utopia deploy, as: script, may fail: true}
+
+another Dockerfile:
+  since: 0.6.0
+  environment: {}
+  files:
+    cart/docker/Dockerfile: "FROM example/base:1\nCOPY app.py /\nEXPOSE 8080\nCMD [\"python3\", \"/app.py\"]\n"
+    cart/app.py: *flask
+  steps:
+    - cd cart && utopia init --dockerfile docker/Dockerfile
+    - utopia deploy

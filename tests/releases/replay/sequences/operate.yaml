@@ -59,3 +59,23 @@ house rules:
     - utopia admin waive list
     - utopia admin waive grant shop/cart image-pinned
     - {run: utopia deploy, as: script}
+
+aliases of SSH:
+  since: 0.6.0
+  files:
+    prod.ssh: "Host 10.20.0.10\n  HostName 203.0.113.10\nHost *\n  User debian\n"
+  steps:
+    - bootstrap init prod --domain prod.example.com --ssh-config prod.ssh
+      --admin 10.20.0.10 --control 10.20.0.11 --agent 10.20.0.12 --edge 10.20.0.13
+    - bootstrap validate --env prod
+
+own role:
+  since: 0.6.0
+  steps:
+    - bootstrap init stage --host root@10.30.0.10 --lab
+    - bootstrap role ledger
+    - "mkdir -p states/motd && echo '/etc/motd: {file.managed: [{contents: Hello}]}' >states/motd/init.sls"
+    - "sed -i 's/^states: {}$/states: {motd: {}}/' stage/cluster.yaml"
+    - bootstrap scenario motd --env stage
+    - bootstrap validate --env molecule-ledger
+    - bootstrap validate --env molecule-motd
