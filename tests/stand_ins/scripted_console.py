@@ -28,6 +28,7 @@ class ScriptedConsole:
     def __init__(self, certificate: Path, key: Path) -> None:
         self.script: list[dict[str, Any]] = []
         self.problems: list[str] = []
+        self.broken: list[str] = []  # why connections ended early
         self.bodies: list[Any] = []
         self.tokens: set[str] = set()
         self.headers: dict[str, str] = {}  # of each answer that is no stream
@@ -58,8 +59,8 @@ class ScriptedConsole:
                 try:
                     with context.wrap_socket(request, server_side=True) as wrapped:
                         super().finish_request(wrapped, address)
-                except OSError:
-                    return  # the client hung up
+                except OSError as error:  # the client hung up, or refused the certificate
+                    console.broken.append(repr(error))
 
         self.server = Server(("127.0.0.1", 0), Handler)
         self.url = f"https://utopia.localhost:{self.server.server_address[1]}"

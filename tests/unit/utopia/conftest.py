@@ -36,7 +36,7 @@ def console(certificate, patient):
     yield server
     server.close()
     assert server.problems == []
-    assert server.script == [], "requests that were expected"
+    assert server.script == [], f"requests that were expected; broken connections: {server.broken}"
 
 
 @pytest.fixture
