@@ -13,6 +13,7 @@ import aiohttp
 from aiohttp import web
 
 from services.common import logins
+from services.common.request_errors import in_words
 from services.common.settings import address
 from services.exporter import client
 from services.exporter.metrics import CONTENT_TYPE, Metrics
@@ -150,7 +151,7 @@ async def _try(source: Source, metrics: Metrics) -> str | None:
     except TimeoutError as error:
         return str(error) or f"no answer within {client.SECONDS:g} s"
     except (aiohttp.ClientError, OSError, ValueError, KeyError) as error:
-        return str(error) or type(error).__name__
+        return in_words(error)
     metrics.take(own)
     return None
 
@@ -178,7 +179,7 @@ def _relay(name: str, endpoint: Endpoint) -> Callable[[web.Request], Awaitable[w
         try:
             body = await client.get(endpoint)
         except (aiohttp.ClientError, OSError, TimeoutError) as error:
-            why = str(error) or type(error).__name__
+            why = in_words(error)
             log.warning("/%s: %s", name, why)
             return web.Response(status=502, text=f"{why}\n")
         return web.Response(body=body, headers={"Content-Type": _TEXT})

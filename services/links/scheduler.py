@@ -12,6 +12,7 @@ import aiohttp
 import orjson
 
 from services.common import daemon, links, secret_keys
+from services.common.request_errors import in_words
 from services.common.settings import SettingsError, secret
 from services.links.settings import Settings
 
@@ -35,8 +36,7 @@ class Scheduler:
         try:
             feed = await self._post(session, report)
         except (aiohttp.ClientError, OSError, ValueError, SettingsError) as error:
-            cause = error.os_error if type(error) is aiohttp.ClientConnectorError else error
-            reason = f"{self._urls[0]}: {str(cause) or 'no answer in time'}"
+            reason = f"{self._urls[0]}: {in_words(error)}"
             if not self.silence:
                 log.warning("the last rules stay in force, because there is no feed from %s", reason)
             self.silence = reason

@@ -21,6 +21,7 @@ import orjson
 from services.common import logins, release_images
 from services.common.accounts import accounts, robots
 from services.common.manifests import ACCEPTED
+from services.common.request_errors import in_words
 from services.common.zookeeper import restore_mark
 from services.common.zookeeper.connection import ConnectError, Connection
 from services.common.zookeeper.documents import Documents, UnavailableError
@@ -64,7 +65,7 @@ async def collect(settings: Settings) -> None:
     except (UnavailableError, ConnectError) as error:
         raise GarbageError(f"ZooKeeper does not answer, so nothing was removed: {error}") from error
     except (aiohttp.ClientError, TimeoutError) as error:
-        raise GarbageError(f"docker-registry: {error}") from error
+        raise GarbageError(f"docker-registry: {in_words(error)}") from error
     finally:
         lock.release()
 

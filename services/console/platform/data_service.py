@@ -11,6 +11,7 @@ from typing import Any
 import aiohttp
 import orjson
 
+from services.common.request_errors import in_words
 from services.console.errors import ConsoleError, Exit, unchanged
 from services.console.settings import Settings
 
@@ -46,7 +47,7 @@ def reason(error: Exception) -> str:
     if isinstance(error, TimeoutError):
         return "no answer in time"
     if isinstance(error, aiohttp.ClientConnectorError):
-        return f"TLS failed: {error}" if isinstance(error, aiohttp.ClientSSLError) else "no connection"
+        return f"TLS failed: {in_words(error)}" if isinstance(error, aiohttp.ClientSSLError) else "no connection"
     return str(error) or "the connection broke"
 
 

@@ -12,6 +12,7 @@ import orjson
 
 from services.common import fencing, marathon_status, sse
 from services.common.edge_report import CONSOLE_AGENT
+from services.common.request_errors import in_words
 from services.common.slowness import stretched
 from services.common.streams import next_bytes
 from services.console.errors import AwayError
@@ -90,7 +91,7 @@ class Service:
                     content = await response.read()
                     answer = Answer(marathon_status.meant(response.status, content), _decoded(content))
             except (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError) as error:  # it received nothing
-                reason = str(error) or "no connection"
+                reason = f"{endpoint}: {in_words(error)}"
             except (aiohttp.ClientError, TimeoutError) as error:
                 reason = str(error) or f"no answer within {seconds:g} s"
                 if method != "GET" and not repeatable:
@@ -136,7 +137,7 @@ class Service:
                             yield event
                 reason = "the stream has ended"
             except (aiohttp.ClientError, OSError, sse.EventTooLongError) as error:
-                reason = str(error) or type(error).__name__
+                reason = f"{endpoint}: {in_words(error)}"
         raise AwayError(self.name, reason)
 
     def _opened(self) -> aiohttp.ClientSession:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import base64
-import os
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from typing import Any
@@ -14,6 +13,7 @@ import aiohttp
 import orjson
 
 from services.common import edge_report, trust
+from services.common.request_errors import in_words
 from services.common.slowness import stretched
 from services.common.sse import Event, EventTooLongError, Parser
 from services.common.streams import next_bytes
@@ -96,7 +96,7 @@ class MarathonClient:
                             yield event
                     return
             except (aiohttp.ClientError, OSError, TimeoutError, EventTooLongError) as error:
-                problems.append(f"{endpoint}: {_words(error)}")
+                problems.append(f"{endpoint}: {in_words(error)}")
         raise MarathonError("; ".join(problems))
 
     async def report(self, report: edge_report.Report) -> int:
@@ -111,7 +111,7 @@ class MarathonClient:
                         return response.status
                     problems.append(f"{endpoint}: HTTP {response.status}")
             except (aiohttp.ClientError, OSError, TimeoutError, ValueError) as error:
-                problems.append(f"{endpoint}: {_words(error)}")
+                problems.append(f"{endpoint}: {in_words(error)}")
         raise MarathonError("; ".join(problems))
 
     async def _get(self, path: str) -> Any:
@@ -132,7 +132,7 @@ class MarathonClient:
                     self._prefer(endpoint)
                     return document
             except (aiohttp.ClientError, OSError, TimeoutError, ValueError) as error:
-                problems.append(f"{endpoint}: {_words(error)}")
+                problems.append(f"{endpoint}: {in_words(error)}")
         raise MarathonError("; ".join(problems))
 
     @asynccontextmanager
@@ -163,13 +163,3 @@ class MarathonClient:
     def _prefer(self, endpoint: str) -> None:
         self._endpoints.remove(endpoint)
         self._endpoints.insert(0, endpoint)
-
-
-def _words(error: BaseException) -> str:
-    """Return the error as text for people. aiohttp's own text shows TLS settings as an object."""
-    if isinstance(error, aiohttp.ClientConnectorCertificateError):
-        return f"its certificate is refused: {error.certificate_error}"
-    if isinstance(error, aiohttp.ClientConnectorError):
-        number = error.os_error.errno
-        return os.strerror(number) if number and number > 0 else str(error.os_error)  # a resolver's are negative
-    return str(error) or type(error).__name__

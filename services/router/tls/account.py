@@ -13,6 +13,7 @@ from joserfc import jws
 from joserfc.errors import JoseError
 from joserfc.jwk import ECKey, OctKey
 
+from services.common.request_errors import in_words
 from services.router.settings import Acme, secret
 
 SECONDS = 30.0
@@ -69,7 +70,7 @@ async def bind(acme: Acme, key: str) -> str:
                     break
                 nonce = answer.headers["Replay-Nonce"]
     except (aiohttp.ClientError, TimeoutError, ValueError, LookupError, TypeError, JoseError) as error:
-        raise AcmeError(f"no account at {acme.server}: {type(error).__name__}: {error}") from error
+        raise AcmeError(f"no account at {acme.server}: {type(error).__name__}: {in_words(error)}") from error
     if _BAD_NONCE in reason or answer.status == 429 or answer.status >= 500:
         raise AcmeError(f"no account at {acme.server}: status {answer.status}: {reason[:500]}")
     raise AcmeError(f"the server refuses the key id {acme.key_id}: {reason[:500]}")

@@ -43,7 +43,7 @@ def test_a_program_that_does_not_answer_is_reported_and_logged(
         with caplog.at_level(logging.WARNING):
             status, text = asyncio.run(ask())
     assert status == 502
-    assert "Cannot connect" in text
+    assert "Connection refused" in text
     assert caplog.messages == [f"/elasticsearch: {text.strip()}"]
 
 
