@@ -137,7 +137,8 @@ async def in_list(console: Console, names: Sequence[str]) -> dict[str, str]:
         folders = found.get("folders", [])
         more = " Other folders have such files, too." if folders[1:] else ""
         texts = [f"{each['text']}{more} Next: utopia status -a {name}" for each in folders]
-        return next(iter([*texts, *_unchecked(found)]), "")
+        known = [f"Last known, {each['age']} ago: {each['text']}." for each in found.get(last_known.SOURCES, ())]
+        return texts[0] if texts else " ".join([*_unchecked(found), *known[:1]])
 
     lines = await asyncio.gather(*map(line, names[:MOST_LISTED]))
     return {name: text for name, text in zip(names, lines, strict=False) if text}

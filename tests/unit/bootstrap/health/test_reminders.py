@@ -116,6 +116,11 @@ def test_tokens_and_data_of_applications(view, monkeypatch):
         "a: 3.0 GiB in the former folder b-1 of shop/db (5 minutes ago); "
         "utopia data remove -a shop/db --host a --former b-1",
     ]
+    silent = {"at": time.time(), "folders": [], "unanswered": [{"host": "b", "reason": "no connection"}]}
+    answer(view, monkeypatch, {"tokens": [], "set_aside": silent})
+    assert [each.text for each in reminders.of_console(view)] == [
+        "b: unknown for applications, because its service for data folders does not answer: no connection"
+    ]
     answer(view, monkeypatch, {"tokens": [], "set_aside": None, "problem": "slow"})
     assert reminders.of_console(view)[0].text.startswith("unknown for applications (slow)")
     answer(view, monkeypatch, {}, 401)

@@ -321,6 +321,10 @@ def test_only_the_status_has_the_last_known_files_of_a_slow_host(platform, writt
     assert files == {"folders": [], "rescue": "", "unknown": ["agent-1: no answer in time"]}
     assert (known["source"], known["text"]) == ("agent-1", "files outside `data` were in /app")
     assert "were in /app" in platform.page("/apps/shop/cart")
+    monkeypatch.setattr(report, "_LIST_SECONDS", 60.0)
+    platform.answers["/v2/apps"] = {"apps": [platform.answers["/v2/apps/shop/cart"]["app"]]}
+    [listed] = platform.send("GET", "/v1/apps?files=any")["apps"][0]["reminders"]
+    assert "(agent-1: no answer in time). Last known, " in listed and listed.endswith("were in /app.")
     assert "were in" not in str(platform.status(STRANGER)) + platform.page("/apps/shop/cart", STRANGER)
     plan = platform.planned("restart")
     assert (plan["may_delete_files"], "deletes_files" in plan) == (True, False)
