@@ -49,7 +49,7 @@ def index(apps: Iterable[str]) -> Answers:
     failed = {"doc_count": 1}
     buckets = [{"key": f"/{app}", "doc_count": 100, "failed": failed} for app in apps]
     found = {"hits": {"total": {"value": PAGE}, "hits": hits}}
-    counts = {"apps": {"buckets": buckets}, "failed": failed, "total": {"doc_count": PAGE}}
+    counts = {"apps": {"buckets": buckets}, "failed": failed, "rejected": failed, "total": {"doc_count": PAGE}}
     return Decoded({"/applogs-*/_search": {**found, "aggregations": counts}})
 
 
