@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import re
 import statistics
 import subprocess
 import sys
@@ -25,11 +26,11 @@ sys.path.insert(0, str(Path(__file__).parents[1]))
 
 from bench_first_run import alternating, busy_seconds, environment
 from clients import host_memory
-from clients.control_group import cgroup_of
 from labs.bare_hosts import JUMP, USER, Bare, BareHosts
 from labs.lab import Run
 from labs.older_release import OlderRelease
 
+from bootstrap.drivers.docker_cli import docker
 from bootstrap.ssh import known_hosts
 from bootstrap.state import journal
 
@@ -38,6 +39,7 @@ GOAL_SETUP, GOAL_IDLE = 0.6, 1.0
 NAME, NETWORK, ADDRESS = "bench-host", "172.30.166.0/24", "172.30.166.10"
 HOST = JUMP  # the only name that lets the operator in directly
 WHOLE, COMPUTER = "whole host", "this computer, with its kernel"
+CGROUPS = Path("/sys/fs/cgroup")
 
 
 @dataclass(frozen=True)
@@ -98,6 +100,13 @@ def set_up(operator: Operator, *options: str) -> float:
         if event["event"] == "phase-end":
             print(f"    {event['name']:26}{event['seconds']:6.1f} s, until {event['time'] - events[0]['time']:5.1f}")
     return run.seconds
+
+
+def cgroup_of(container: str) -> Path:
+    """Return the cgroup v2 with all processes of a host. systemd also keeps that hierarchy beside cgroup v1."""
+    top = CGROUPS / "unified" if (CGROUPS / "unified").exists() else CGROUPS
+    pid = docker("inspect", "--format={{.State.Pid}}", container).strip()
+    return top / re.findall(r"(?m)^0::/(.*)/init\.scope$", Path(f"/proc/{pid}/cgroup").read_text())[0]
 
 
 def used(groups: Iterable[Path]) -> dict[Path, float]:

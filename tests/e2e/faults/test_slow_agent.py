@@ -3,10 +3,9 @@
 import json
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing, suppress
+from contextlib import closing
 
 import pytest
-from clients.control_group import cgroup_of
 from clients.marathon_api import IMAGE, SERVER
 from labs import lab
 from labs.applications import Application
@@ -17,7 +16,8 @@ from utopia.client.console import connection, environments
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 
 TEAM = "e2e-slow"
-SECONDS = 62  # consoles keep an answer for 30 s, so each period has two new ones
+SECONDS, PERIODS = 62, 3  # consoles keep an answer for 30 s
+KINDS = 2  # of questions: about written files, and about a lost folder
 
 
 @pytest.fixture
@@ -60,29 +60,25 @@ def watch(until):
     return seen
 
 
-def work_for(people, file):
-    """Return the CPU seconds of the agent's answers, and what the people saw."""
-    spent, last = 0.0, None
+def work_for(people, agent):
+    """Return how many questions the agent has answered or lost, and what the people saw."""
+    began = time.time()
     with ThreadPoolExecutor(people) as pool:
         watchers = [pool.submit(watch, time.monotonic() + SECONDS) for _ in range(people)]
-        while not all(each.done() for each in watchers):
-            now = 0.0  # the program ends when no one asks, and its counter with it
-            with suppress(OSError):
-                now = int(file.read_text().split()[1]) / 1e6
-            spent, last = spent + (0 if last is None else max(0, now - last)), now
-            time.sleep(0.05)
-    return spent, [count for each in watchers for count in each.result()]
+    period = f"--since=@{began:.0f} --until=@{began + SECONDS:.0f}"
+    lines = lab.on_node(agent, f"journalctl --quiet --output=cat --identifier=utopia-data {period}")
+    return len(lines.splitlines()), [count for each in watchers for count in each.result()]
 
 
-def test_ten_watchers_cost_a_slow_agent_as_much_as_one(restored, slow):
-    machine = lab.container(lab.NAME, slow)
-    file = cgroup_of(machine) / "system.slice/utopia-data.service/cpu.stat"
+def test_ten_watchers_cost_a_slow_agent_as_much_as_one(restored, local, slow):
+    """Its CPU time follows the starts of its program, and so the chance of whether the consoles ask together."""
+    machine, most = lab.container(lab.NAME, slow), len(local.with_role("console")) * KINDS * PERIODS
     try:
         docker("update", "--cpu-period=100000", "--cpu-quota=10000", machine)
-        alone, _ = work_for(1, file)
-        together, seen = work_for(10, file)
+        alone, _ = work_for(1, slow)
+        together, seen = work_for(10, slow)
     finally:
         docker("update", "--cpu-quota=-1", machine)
-    lab.say(f"CPU seconds of the agent's answers: {alone:.2f} for one watcher, {together:.2f} for ten")
-    assert len(seen) >= 20 and set(seen) == {1}
-    assert 0 < together < 2 * alone  # one more start of the program can fall into either period
+    lab.say(f"questions to the agent: {alone} for one watcher, {together} for ten, who looked {len(seen)} times")
+    assert len(seen) > 2 * most and set(seen) == {1}
+    assert 0 < alone <= most and 0 < together <= most
