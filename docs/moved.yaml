@@ -24,7 +24,7 @@ benchmarks.md#command-lines: understand/benchmarks.md#command-lines
 benchmarks.md#dashboard: understand/benchmarks.md#dashboard
 benchmarks.md#logs: understand/benchmarks.md#logs
 benchmarks.md#memory: understand/benchmarks.md#memory
-benchmarks.md#operations-and-faults: understand/benchmarks.md#operations-and-faults
+benchmarks.md#operations-and-faults: understand/benchmarks.md#further-benchmarks
 benchmarks.md#registry: understand/benchmarks.md#registry
 benchmarks.md#rolls: understand/benchmarks.md#beside-nomad
 benchmarks.md#router: understand/benchmarks.md#router
@@ -32,7 +32,7 @@ benchmarks.md#scheduled-jobs: understand/benchmarks.md#scheduled-jobs
 benchmarks.md#scheduler: understand/benchmarks.md#scheduler
 benchmarks.md#setting-up-a-cluster: understand/benchmarks.md#setting-up-a-cluster
 benchmarks.md#tests: understand/benchmarks.md#tests
-benchmarks.md#the-address-of-the-edges: understand/benchmarks.md#the-address-of-the-edges
+benchmarks.md#the-address-of-the-edges: understand/benchmarks.md#further-benchmarks
 builds.md: develop/containers.md#builds
 builds.md#docker-and-podman: reference/containers.md#docker-and-podman
 certificates.md: operate/network.md#certificates

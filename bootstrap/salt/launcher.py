@@ -1,7 +1,7 @@
 """Start Salt's master, API or minion with our workarounds for the pinned Salt. Runs in Salt's own Python.
 
-A node has this file under the name of each program. A patch needs a fault of Salt, or must save 5 % of a run
-(docs/understand/benchmarks.md). None touches tokens, keys or pillar data: it could hide a security fix.
+A node has this file under the name of each program. A patch needs a fault of Salt, or must save 5 % of the
+CPU time of a second run. None touches tokens, keys or pillar data: it could hide a security fix.
 """
 
 from __future__ import annotations

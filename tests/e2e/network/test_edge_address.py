@@ -1,6 +1,6 @@
 """One address for two edges, under load: faults move it, planned work hands it over, and its setting removes it.
 
-The gaps are printed for docs/understand/benchmarks.md.
+`pytest -s` prints the gaps.
 The tests share one environment, and each leaves both edges ready.
 """
 
