@@ -7,6 +7,12 @@ import os
 import aiohttp
 
 
+def with_address(error: BaseException) -> str:
+    """Return the error as text for people, with the server to which no connection was made."""
+    place = f"{error.host}:{error.port}: " if isinstance(error, aiohttp.ClientConnectorError) else ""
+    return place + in_words(error)
+
+
 def in_words(error: BaseException) -> str:
     """Return the error as text for people. The caller names the server."""
     if isinstance(error, aiohttp.ClientConnectorCertificateError):

@@ -13,7 +13,7 @@ import aiohttp
 from aiohttp import web
 
 from services.common import logins
-from services.common.request_errors import in_words
+from services.common.request_errors import with_address
 from services.common.settings import address
 from services.exporter import client
 from services.exporter.metrics import CONTENT_TYPE, Metrics
@@ -151,7 +151,7 @@ async def _try(source: Source, metrics: Metrics) -> str | None:
     except TimeoutError as error:
         return str(error) or f"no answer within {client.SECONDS:g} s"
     except (aiohttp.ClientError, OSError, ValueError, KeyError) as error:
-        return in_words(error)
+        return with_address(error)
     metrics.take(own)
     return None
 
@@ -179,7 +179,7 @@ def _relay(name: str, endpoint: Endpoint) -> Callable[[web.Request], Awaitable[w
         try:
             body = await client.get(endpoint)
         except (aiohttp.ClientError, OSError, TimeoutError) as error:
-            why = in_words(error)
+            why = with_address(error)
             log.warning("/%s: %s", name, why)
             return web.Response(status=502, text=f"{why}\n")
         return web.Response(body=body, headers={"Content-Type": _TEXT})

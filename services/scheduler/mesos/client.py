@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 import aiohttp
 import orjson
 
-from services.common.request_errors import in_words
+from services.common.request_errors import with_address
 from services.common.slowness import stretched
 from services.scheduler.mesos import events, recordio
 from services.scheduler.mesos.detector import LeaderDetector, NoLeaderError
@@ -250,7 +250,7 @@ class MesosClient:
                     raise MesosError(f"{path}: {response.status} {(await response.text())[:500]}", refused=True)
                 document: Json = orjson.loads(await response.read())
         except (aiohttp.ClientError, OSError, TimeoutError, orjson.JSONDecodeError) as error:
-            raise MesosError(f"{path}: {in_words(error)}", refused=False) from error
+            raise MesosError(f"{path}: {with_address(error)}", refused=False) from error
         return document
 
     async def _call(self, call: str, **arguments: Any) -> None:
@@ -273,7 +273,7 @@ class MesosClient:
                     answer = (await response.text())[:500]
                     raise MesosError(f"{call}: {response.status} {answer}", refused=True)
         except (aiohttp.ClientError, OSError, TimeoutError) as error:
-            raise MesosError(f"{call}: {in_words(error)}", refused=False) from error
+            raise MesosError(f"{call}: {with_address(error)}", refused=False) from error
 
     async def _subscribe(self) -> None:
         master = await self._detector.leader()
