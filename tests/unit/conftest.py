@@ -9,7 +9,7 @@ import threading
 import time
 
 import pytest
-from harness import runtime_folder
+from harness import listeners, runtime_folder
 from harness.patient_loop import Policy
 from hypothesis import HealthCheck, settings
 
@@ -25,6 +25,14 @@ time.tzset()
 os.umask(0o022)
 os.fsync = lambda _descriptor: None  # no test needs its files after a power failure, and disks take their time
 runtime_folder.create()
+listeners.watch()
+
+
+@pytest.fixture(autouse=True)
+def no_stranded_listener():
+    """Fail the test that leaves such a thread, and not a random later one."""
+    yield
+    assert not listeners.stranded(), "a thread still accepts on a closed socket: use `listeners.serving`"
 
 
 @pytest.fixture(autouse=True)

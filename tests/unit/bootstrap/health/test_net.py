@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import contextlib
 import datetime
 import socket
-import ssl
 import threading
 
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
+from harness import listeners
 from samples.self_signed import certificate
 
 from bootstrap.health import Health, View, net, status
@@ -40,17 +39,8 @@ def test_a_rejected_certificate_is_called_by_its_fault(tmp_path, days, ours, wor
     served, ca = tmp_path / "served.pem", tmp_path / "ca.pem"
     served.write_bytes(valid_from(certificate("node"), days))
     ca.write_bytes(served.read_bytes() if ours else certificate("other"))
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(served)
-    with socket.create_server(("127.0.0.1", 0)) as server:
-
-        def greet() -> None:
-            with contextlib.suppress(OSError):
-                context.wrap_socket(server.accept()[0], server_side=True).close()
-
-        threading.Thread(target=greet, daemon=True).start()
-        with pytest.raises(net.UnansweredError, match=words):
-            net.get("127.0.0.1", server.getsockname()[1], "/", ca=ca, seconds=30)
+    with listeners.showing(served) as port, pytest.raises(net.UnansweredError, match=words):
+        net.get("127.0.0.1", port, "/", ca=ca, seconds=30)
 
 
 def test_the_remedy_for_an_expired_certificate_is_a_run():

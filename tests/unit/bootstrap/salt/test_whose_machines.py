@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 import json
-import socket
-import ssl
-import threading
 from collections.abc import Callable, Iterator
+from contextlib import ExitStack
 from dataclasses import replace
 from ipaddress import IPv4Address, IPv4Network
 from pathlib import Path
 from typing import Any
 
 import pytest
+from harness import listeners
 
 from bootstrap import health
 from bootstrap.base.errors import ExitStatus, SaltError
@@ -30,52 +29,26 @@ from bootstrap.topology.model import ADMIN_ROLE, Cluster, Port
 ADDRESS = "127.0.73.10"
 
 
-class Admin:
-    """Shows the certificate in `files` to every client."""
-
-    def __init__(self, files: tuple[Path, Path]) -> None:
-        self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        self._context.load_cert_chain(*files)
-        self._socket = socket.create_server((ADDRESS, 0))
-        self.port = int(self._socket.getsockname()[1])
-        threading.Thread(target=self._serve, daemon=True).start()
-
-    def _serve(self) -> None:
-        while True:
-            try:
-                taken, _ = self._socket.accept()
-                with self._context.wrap_socket(taken, server_side=True):
-                    pass
-            except ssl.SSLError:
-                continue
-            except OSError:
-                return
-
-    def close(self) -> None:
-        self._socket.close()
-
-
 @pytest.fixture
 def shown(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[[str, str], Cluster]]:
     """Yield `shown(folder, env)`. It returns environment small as `env`; that folder has set up its admin node."""
-    servers: list[Admin] = []
+    servers = ExitStack()
     made = config.load("small")
 
     def start(folder: str, env: str = "small") -> Cluster:
         monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path / folder))
         Authority(env).issue("admin-1", ["admin-1"], [ADDRESS])
         ca = tmp_path / folder / env / "ca"
-        servers.append(Admin((ca / "admin-1.crt", ca / "admin-1.key")))
+        port = servers.enter_context(listeners.showing(ca / "admin-1.crt", ca / "admin-1.key", ADDRESS))
         monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path / "ours"))
-        role = replace(made.roles[ADMIN_ROLE], ports=(Port("salt-api", servers[-1].port, "tcp"),))
+        role = replace(made.roles[ADMIN_ROLE], ports=(Port("salt-api", port, "tcp"),))
         nodes = [
             replace(node, address=IPv4Address(ADDRESS)) if ADMIN_ROLE in node.roles else node for node in made.nodes
         ]
         return replace(made, nodes=tuple(nodes), roles={**made.roles, ADMIN_ROLE: role})
 
-    yield start
-    for server in servers:
-        server.close()
+    with servers:
+        yield start
 
 
 def test_our_own_are_ours(shown: Callable[..., Cluster]) -> None:

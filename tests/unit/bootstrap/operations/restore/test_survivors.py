@@ -1,13 +1,10 @@
 """A host of the old environment is recognised by the CA of its certificate."""
 
 import json
-import socket
-import ssl
-import threading
-from contextlib import suppress
 from types import SimpleNamespace
 
 import pytest
+from harness import listeners
 
 from bootstrap.base import paths
 from bootstrap.operations.restore import survivors
@@ -16,19 +13,11 @@ from bootstrap.state.certificates import Authority
 
 @pytest.fixture
 def port(tmp_path, monkeypatch):
-    """Serve a certificate of the environment `old` to one client."""
+    """Serve a certificate of the environment `old`."""
     monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path))
     Authority("old").issue("admin-1", ["admin-1"], ["127.0.0.1"])
-    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    tls.load_cert_chain(*(paths.state_dir("old") / "ca" / f"admin-1.{kind}" for kind in ("crt", "key")))
-
-    def serve():
-        with suppress(OSError), server.accept()[0] as connection:  # the client leaves after the handshake
-            tls.wrap_socket(connection, server_side=True).close()
-
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        threading.Thread(target=serve, daemon=True).start()
-        yield server.getsockname()[1]
+    with listeners.showing(*(paths.state_dir("old") / "ca" / f"admin-1.{kind}" for kind in ("crt", "key"))) as number:
+        yield number
 
 
 def answering(port, ca_of, host):
