@@ -145,4 +145,7 @@ def build(name: str, sources: Mapping[str, Path], folder: Path, progress: Progre
             cause="the lines above are the end of the build's output",
             next_step=f"run {sys.executable} {builder.script} yourself to see the whole output",
         )
+    for line in done.out.splitlines():
+        if line.startswith("warning: "):
+            progress(name, line)
     return made[0]

@@ -18,6 +18,10 @@ LOCK = Path(__file__).with_name("requirements.lock")
 INSTALLER = paths.CHECKOUT / "packaging" / "salt" / "install.sh"
 
 
+def _warn(text: str) -> None:
+    print(f"warning: {text}")  # `builders.build` shows such lines
+
+
 def main() -> int:
     """Print the path of the archive. Return 1 and print a message if the packages are not available."""
     parser = argparse.ArgumentParser(description=__doc__)
@@ -26,7 +30,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as scratch:
         folder = Path(scratch)
         try:
-            wheelhouse.fill(folder, LOCK, hashlib.sha256(LOCK.read_bytes()).hexdigest()[:16])
+            wheelhouse.fill(folder, LOCK, hashlib.sha256(LOCK.read_bytes()).hexdigest()[:16], warn=_warn)
         except OperatorError as error:
             print("\n".join([error.what, *error.lines]), file=sys.stderr)
             return 1
