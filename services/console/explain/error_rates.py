@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from services.console.phrases import count
 
+WINDOW = 60  # s of requests that describe the present
 SLIGHT, GRAVE = 0.05, 0.25  # rises of the share of failed requests
 _MANY, _FEW = 10, 5  # additional failures that are needed. Few are enough if they are half of all requests
 _DEVIATIONS = 4  # standard deviations, so that chance is no explanation

@@ -19,7 +19,7 @@ from services.console.records import failures, recent, workers
 from utopia.model.definition import Application, route_options
 
 SECONDS = 1.0  # for each source: `status` must answer without them
-WINDOW = 60  # s of requests that describe the present
+WINDOW = error_rates.WINDOW
 UNREACHED, FAILING = "unreached", "failing"  # keys of their last answers
 _MOST = 50  # applications whose failed requests are counted exactly
 

@@ -8,7 +8,17 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from services.common import no_contact
-from services.console.explain import drained, failing_hosts, lost_data, lost_host, restarts, risks, routing, status
+from services.console.explain import (
+    drained,
+    failing_hosts,
+    lost_data,
+    lost_host,
+    platform_faults,
+    restarts,
+    risks,
+    routing,
+    status,
+)
 from services.console.explain.databases import advice
 from services.console.explain.databases.steps import reworded
 from services.console.explain.error_rates import Requests
@@ -17,6 +27,7 @@ from services.console.explain.serving import outcome
 from services.console.phrases import age, count, duration, either, joined
 from services.console.platform.marathon import App, Failure, Instance, short_id
 from services.console.platform.mesos import Agent
+from services.console.platform.task_messages import Reason
 from services.console.records import failures, specs
 from services.console.records.changes import Change
 from services.console.records.documents import Release
@@ -28,7 +39,6 @@ from utopia.model.definition import Application
 Json = dict[str, Any]
 LOST = "TASK_UNREACHABLE"
 _SILENT = "The connection was neither accepted nor refused."
-_HOST_LOST = (LOST, "TASK_LOST", "TASK_GONE", "TASK_GONE_BY_OPERATOR", "TASK_DROPPED", "TASK_UNKNOWN")
 _LOST_IMAGE = Problem(
     "The registry lacks the image of the live release, so a host that must pull it cannot start an instance.",
     next=["ask an operator to run `bootstrap restore --part images`, or build and deploy it again"],
@@ -154,6 +164,9 @@ def _requests(situation: Situation) -> list[Problem]:
     if not situation.failing or not situation.app.wanted:
         return []
     text = f"Users get errors: {situation.failing} at the edges within the last minute."
+    if not situation.failure and platform_faults.is_outage(situation.app, situation.now):
+        text += " The platform had lost its instances in that time."
+        return [Problem(text, next=["utopia status -w    watch it"])]
     return [Problem(text, facts=_changed(situation), next=["utopia logs    show what it logs", *_back(situation)])]
 
 
@@ -234,7 +247,8 @@ def _ended(situation: Situation) -> list[Problem]:
     cause = failures.explain(failure)
     if shown := failures.of_output(situation.last_output):
         cause = replace(cause, cause=shown[0], advice=shown[1])
-    message = "" if cause.lines else f": {failure.message.strip().partition(chr(10))[0]}"
+    is_said = cause.lines or failure.end.reason is Reason.HOST_AWAY
+    message = "" if is_said else f": {failure.message.strip().partition(chr(10))[0]}"
     facts = [("last exit", f"{_ago(failure, situation.now)}on {failure.host}{message}")]
     if cause.out_of_memory:
         settings = situation.settings or specs.unrecorded(app).application
@@ -247,7 +261,7 @@ def _ended(situation: Situation) -> list[Problem]:
     if left > 0:
         facts.append(("restart", f"delayed after repeated failures; next attempt in {duration(left)}"))
     what = f"An instance {'ended and was replaced' if replaced else 'does not stay up'}"
-    if not cause.out_of_memory and (fault := _platform_fault(failure)):
+    if fault := platform_faults.of(failure):
         text = f"{what}: {fault}. The cause is the platform, not a release."
         steps = [f"if it happens again, ask an operator about {failure.host}"]
         steps += _back(situation) if situation.failure else []  # a failed release still needs its rollback
@@ -263,13 +277,6 @@ def _ended(situation: Situation) -> list[Problem]:
             next=[*steps, *_back(situation)],
         )
     ]
-
-
-def _platform_fault(failure: Failure) -> str:
-    """Return how the platform ended an instance, or "". A failed launch or pull can come from the release."""
-    if failure.end.is_of_executor:
-        return f"the process that supervises it on {failure.host} (the executor) failed or was killed"
-    return f"{failure.host} was lost, restarted or removed, or dropped it" if failure.state in _HOST_LOST else ""
 
 
 def _ago(failure: Failure, now: float) -> str:

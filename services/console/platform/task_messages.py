@@ -23,6 +23,7 @@ class Reason(Enum):
     PROCESSES = auto()
     UNHEALTHY = auto()
     EXIT = auto()
+    HOST_AWAY = auto()  # it ended while the master had no contact with its agent
     UNKNOWN = auto()
 
 
@@ -84,6 +85,7 @@ _EXECUTOR = re.compile(r"Container terminated$|(Abnormal )?executor\b", re.IGNOR
 # How texts begin.
 _NOT_LAUNCHED, _UNHEALTHY = "Failed to launch", "health check failed"
 _OF_THE_HOST = (_NOT_LAUNCHED, "Executor", "Abnormal executor")
+_RETURNED = ("Unreachable agent re-reregistered", "Unknown agent reregistered")  # as the master spells them
 _LIMITS = {"Disk limit exceeded": Reason.DISK, "Process limit exceeded": Reason.PROCESSES}
 
 
@@ -136,6 +138,7 @@ def of_run(message: str) -> RunEnd:
 def _reason(state: str, message: str, status: int | None) -> Reason:
     matches = (
         (message.startswith(_UNHEALTHY), Reason.UNHEALTHY),  # first, because it quotes the application
+        (message.startswith(_RETURNED), Reason.HOST_AWAY),
         (_PULL.search(message), Reason.PULL),
         (_MEMORY.search(message), Reason.MEMORY),
         (status == 137 and state != "TASK_KILLED", Reason.SIGKILL),
@@ -157,7 +160,7 @@ def _detail(reason: Reason, message: str) -> str:
 
 def _is_crash(state: str, message: str) -> bool:
     if state == "TASK_KILLED":  # only recorded after failed health checks
-        return True
+        return not message.startswith(_RETURNED)
     if state != "TASK_FAILED" or message.startswith(_OF_THE_HOST) or _PULL.match(message):
         return False
     is_stopped = message.startswith((_UNHEALTHY, *_LIMITS)) or "emory limit" in message or "OOM" in message

@@ -34,6 +34,11 @@ _STOPS = {  # event, cause and advice
         "the application started more processes and threads than its limit",
         "limit them in the application, or ask an operator for more `processes`",
     ),
+    Reason.HOST_AWAY: (
+        "ended while its host was unreachable",
+        "the instance ended while its host was unreachable",
+        "try again; if it happens again, ask an operator about the host",
+    ),
 }
 _PULLS = {  # cause and advice
     Pull.NO_LOGIN: (

@@ -14,6 +14,7 @@ import yaml
 
 from services.common import no_contact
 from services.console.explain import evidence, status
+from services.console.explain.error_rates import Requests
 from services.console.explain.why import Situation, explain
 from services.console.platform import marathon
 from services.console.platform.mesos import Agent
@@ -164,6 +165,8 @@ def test_a_plain_kill_is_not_blamed_on_the_limit():
         ("FAILED", "Executor terminated", True),
         ("FAILED", "Abnormal executor termination: unknown container", True),
         ("FAILED", "executor error: OSError: no space", True),
+        ("FAILED", "Unreachable agent re-reregistered", True),
+        ("KILLED", "Unknown agent reregistered", True),
         ("GONE", "", True),
         ("LOST", "Agent a removed", True),
         ("FAILED", "Container terminated with signal Aborted", False),
@@ -179,3 +182,27 @@ def test_a_fault_of_the_platform_is_not_blamed_on_a_release(state, message, plat
     [problem] = explain(situation({"app": app, "releases": [2, 1], "changes": ["config"]}))["problems"]
     assert ("The cause is the platform" in problem["text"]) == platform
     assert ["rollback" in str(problem), "changed config" in str(problem)] == [not platform] * 2
+    assert "reregistered" not in str(problem)
+
+
+@pytest.mark.parametrize(
+    ("message", "started", "state", "blamed"),
+    [
+        ("Unreachable agent re-reregistered", "11:59:55", "TASK_RUNNING", False),
+        ("Unreachable agent re-reregistered", "11:58:00", "TASK_RUNNING", True),  # it has had the whole minute
+        ("Container exited with status 1", "11:59:55", "TASK_RUNNING", True),
+        ("", "11:00:00", "TASK_UNREACHABLE", False),
+        ("", "11:59:55", "TASK_RUNNING", True),
+    ],
+)
+def test_the_requests_of_an_outage_are_not_blamed_on_a_release(message, started, state, blamed):
+    app = {"instances": 1, "tasks": [{"host": "a", "healthy": True, "state": state}]}
+    if message:
+        failure = {"taskId": "t", "host": "a", "state": "TASK_FAILED", "message": message}
+        app["lastTaskFailure"] = {**failure, "timestamp": "2026-12-18T11:57:50.000Z"}
+    known = situation({"app": app, "releases": [2, 1], "changes": ["config"]})
+    instance = replace(known.app.instances[0], started_at=f"2026-12-18T{started}.000Z")
+    known = replace(known, app=replace(known.app, instances=(instance,)), failing=Requests(18, 18))
+    problem = explain(known)["problems"][-1]
+    assert "18 of 18 requests failed" in problem["text"]
+    assert ["rollback" in str(problem), "changed config" in str(problem)] == [blamed] * 2
