@@ -246,7 +246,7 @@ def _for_developers(plan: Plan, edges: tuple[str, ...]) -> list[tuple[str, str]]
 
     if not plan.pillar["console"]:
         return []
-    utopia, url = _program("utopia"), plan.pillar["console"]["url"]
+    utopia, url = _program("utopia", anywhere=True), plan.pillar["console"]["url"]
     password = paths.state_path(plan.env) / "secrets" / shared_login.PASSWORD
     dashboard = url, f"the dashboard: log in as {shared_login.OPERATOR}, with the password in {password}"
     option = shared_login.option(plan.cluster)
@@ -261,12 +261,13 @@ def _for_developers(plan: Plan, edges: tuple[str, ...]) -> list[tuple[str, str]]
     ]
 
 
-def _program(name: str) -> str:
-    """Return how to call one of our programs from here: `make` calls `bootstrap` in a folder that PATH may lack."""
+def _program(name: str, *, anywhere: bool = False) -> str:
+    """Return how to call one of our programs: `make` calls `bootstrap` in a folder that PATH may lack."""
     called = Path(sys.argv[0])
     if called.name != "bootstrap" or shutil.which(name):
         return name
-    return os.path.relpath(called.with_name(name))
+    path = called.with_name(name)
+    return shlex.quote(str(path.absolute()) if anywhere else os.path.relpath(path))
 
 
 def services(cluster: Cluster) -> list[str]:

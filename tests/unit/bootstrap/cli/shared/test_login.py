@@ -133,6 +133,16 @@ def test_the_last_lines_need_no_dns_and_name_the_environment(one):
     assert (steps[-1], environments.chosen("").name) == ("utopia init -e one", "local")
 
 
+def test_the_command_for_another_folder_has_its_whole_path(one, tmp_path, monkeypatch):
+    login.ensure(one)
+    made = plan.make(one)
+    (checkout := tmp_path / "my clone").mkdir()
+    monkeypatch.chdir(checkout)
+    monkeypatch.setenv("PATH", str(checkout))
+    monkeypatch.setattr("sys.argv", [".venv/bin/bootstrap"])
+    assert list(dict(next_steps(made)))[-1] == f"'{checkout}/.venv/bin/utopia' init"
+
+
 def test_a_removed_environment_is_forgotten() -> None:
     environments.save(Environment("local", URL))
     login.forget("local")
