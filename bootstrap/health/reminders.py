@@ -131,7 +131,7 @@ def _of_applications(answer: Mapping[str, Any]) -> Iterator[Notice]:
     age = time.time() - measured["at"]
     old = f" ({amount(int(age // 60), 'minute')} ago)" if age > _OLD_SECONDS else ""
     for each in measured.get("unanswered", ()):
-        text = f"unknown for applications, because its service for data folders does not answer: {each['reason']}{old}"
+        text = f"its former data folders cannot be listed: {each['reason']}{old}"
         yield Notice(SET_ASIDE, each["host"], text)
     for each in measured["folders"]:
         what = (

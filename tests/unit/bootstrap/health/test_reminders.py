@@ -119,7 +119,7 @@ def test_tokens_and_data_of_applications(view, monkeypatch):
     silent = {"at": time.time(), "folders": [], "unanswered": [{"host": "b", "reason": "no connection"}]}
     answer(view, monkeypatch, {"tokens": [], "set_aside": silent})
     assert [each.text for each in reminders.of_console(view)] == [
-        "b: unknown for applications, because its service for data folders does not answer: no connection"
+        "b: its former data folders cannot be listed: no connection"
     ]
     answer(view, monkeypatch, {"tokens": [], "set_aside": None, "problem": "slow"})
     assert reminders.of_console(view)[0].text.startswith("unknown for applications (slow)")
