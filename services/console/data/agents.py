@@ -18,7 +18,7 @@ from services.console.platform.service import Answer
 from services.console.settings import Settings
 
 SECONDS = stretched(8.0)  # for an agent, with the wait for its turn; the whole request to the console has 10
-CONNECT_SECONDS = stretched(6.0)  # an agent starts a program before its TLS handshake
+CONNECT_SECONDS = stretched(6.0)  # an idle agent first starts its service
 AT_ONCE = 200
 EXTRA_SECONDS = ContextVar(
     "extra_seconds", default=0.0
