@@ -14,7 +14,7 @@ HELP = "Write a Molecule scenario for a role, formula or state of your own"
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the name, and the option for Molecule."""
     either = parser.add_mutually_exclusive_group()
-    either.add_argument("name", nargs="?", metavar="NAME", help="a role, formula or state that the environment has")
+    either.add_argument("name", nargs="?", metavar="NAME", help="a state, or a role or formula of the environment")
     either.add_argument("--playbooks", action="store_true", help="only print the folder that scenarios import from")
 
 
@@ -34,11 +34,11 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         files = own_scenario.of_role(site, args.name, cluster.roles, cluster.settings)
     elif args.name in entries:
         files = own_scenario.of_entry(site, entries[args.name], cluster)
-    else:
+    elif not (files := own_scenario.of_unused_state(site, args.name or "", cluster.roles)):
         raise UsageError(
             f"environment {cluster.env} has no own role, formula or state {args.name or 'without a name'}",
             lines=[f"there is: {', '.join([*roles, *(each.component for each in cluster.after_roles)]) or 'none'}"],
-            next_step="name one of them, or add it to cluster.yaml first",
+            next_step="name one of them or a state in states/, or add the role or formula to cluster.yaml first",
         )
     written = own_scenario.write(files)
     for path in written:

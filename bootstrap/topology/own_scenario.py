@@ -12,7 +12,7 @@ from typing import Any
 
 from bootstrap.base import paths
 from bootstrap.base.errors import UsageError
-from bootstrap.topology import pure_yaml, scenario
+from bootstrap.topology import own_checks, own_states, pure_yaml, scenario
 from bootstrap.topology.model import Cluster, Formula, OwnState, Role
 
 PLAYBOOKS = paths.CHECKOUT / "molecule" / "playbooks"
@@ -69,12 +69,27 @@ def of_role(site: Path, role: str, table: Mapping[str, Role], settings: Mapping[
 
 def of_entry(site: Path, entry: OwnState | Formula, cluster: Cluster) -> dict[Path, str]:
     """Return the files of a scenario with an environment's formula or state, on a node without roles."""
-    section, network = "formulas" if isinstance(entry, Formula) else "states", _network(site)
+    section = "formulas" if isinstance(entry, Formula) else "states"
     written = pure_yaml.read(cluster.path, "").data[section][entry.name] or {}
-    document = scenario.topology(name_of(entry.name), [], cluster.roles, network)
+    return _on_one_node(site, section, entry.name, written, cluster.roles)
+
+
+def of_unused_state(site: Path, name: str, table: Mapping[str, Role]) -> dict[Path, str]:
+    """Return the files of a scenario for a state that no environment needs to name, or none if states/ lacks it."""
+    found, stem = own_states.files([site], []), name.replace(".", "/")
+    if not own_states.NAME.fullmatch(name) or found.keys().isdisjoint((f"{stem}.sls", f"{stem}/init.sls")):
+        return {}
+    return _on_one_node(site, "states", name, {"checks": bool(own_checks.of_state(name, found))}, table)
+
+
+def _on_one_node(
+    site: Path, section: str, name: str, written: Mapping[str, Any], table: Mapping[str, Role]
+) -> dict[Path, str]:
+    network = _network(site)
+    document = scenario.topology(name_of(name), [], table, network)
     document["nodes"]["node-1"] = {"address": str(network[3]), "roles": []}
-    document[section] = {entry.name: {key: written[key] for key in written if key != "roles"} | {"nodes": ["node-1"]}}
-    return _files(site, entry.name, document)
+    document[section] = {name: {key: written[key] for key in written if key != "roles"} | {"nodes": ["node-1"]}}
+    return _files(site, name, document)
 
 
 def write(files: Mapping[Path, str]) -> list[Path]:

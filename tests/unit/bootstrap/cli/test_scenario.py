@@ -32,6 +32,19 @@ def test_each_kind_gets_what_it_needs_in_a_network_of_its_own():
     assert len({each.network for each in (role, formula, state, config.load("stage"))}) == 4
 
 
+@pytest.mark.parametrize(("name", "file"), [("billing", "billing/init.sls"), ("shop.billing", "shop/billing.sls")])
+@pytest.mark.parametrize("checks", [True, False])
+def test_a_state_needs_no_environment(name, file, checks, tmp_path, monkeypatch):
+    files = {f"states/{file}": checked_site.STATE}
+    if checks:
+        files[f"states/{Path(file).parent}/test_billing.py"] = "def test_it(host): ..."
+    checked_site.write(tmp_path / "alone", files)
+    monkeypatch.chdir(tmp_path / "alone")
+    assert cli.main(["scenario", name]) == 0
+    made = config.load(f"molecule-{name.replace('.', '-')}")
+    assert [(each.name, each.nodes, each.checks) for each in made.after_roles] == [(name, {"node-1"}, checks)]
+
+
 def test_a_scenario_has_the_steps_and_playbooks_of_ours(capsys):
     assert cli.main(["scenario", "--playbooks"]) == 0
     folder, warnings = capsys.readouterr()
