@@ -45,10 +45,10 @@
 
     - name: Testinfra passes for every role on every node
       ansible.builtin.command:
-        argv: ["{{ command }}", verify, --env, "{{ topology }}", --json]
+        argv: ["{{ command }}", verify, --env, "{{ topology }}"]  # JSON would bury a failed check
       register: proof
       changed_when: false
 
     - name: Tell how many checks there were
       ansible.builtin.debug:
-        msg: "{{ scenario }}: {{ (proof.stdout | from_json).passed }} checks passed in {{ (proof.stdout | from_json).seconds }} s"
+        msg: "{{ scenario }}: {{ proof.stdout | regex_search('[0-9]+ checks passed in .* s') }}"

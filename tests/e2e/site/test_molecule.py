@@ -84,12 +84,16 @@ def test_a_scenario_passes_and_finds_a_wrong_node_and_a_restless_state(site: Sit
     suites = ET.parse(site.folder / "out.xml").getroot()
     assert {suite.get("name"): suite.get("failures") for suite in suites} == {ROLE: "0", "formula.token": "1"}
 
+    with pytest.raises(AssertionError, match=r"admin-1: It has the token \(formula.token\): it differs"):
+        site.run("molecule", "verify", "-s", ROLE)
+
     (site.folder / STATES).write_text(FILES[STATES] + "date:\n  cmd.run: []\n")
     (site.folder / "roles" / ROLE / "test_broken.py").write_text("def test_x(:\n")
     with pytest.raises(AssertionError, match=r"test_broken.py: line 1: SyntaxError"):
         site.run("bootstrap", "cluster", "--env", ENV)
-    with pytest.raises(AssertionError, match="Idempotence test failed"):
+    with pytest.raises(AssertionError, match="Idempotence test failed") as failed:
         site.run("molecule", "idempotence", "-s", ROLE)
+    assert set(re.findall(r"admin-1: changed (.+) \(", str(failed.value))) == {"2. token: date"}
 
     site.run("molecule", "destroy", "-s", ROLE)
     assert site.run("docker", "ps", "--all", "--quiet", f"--filter=label=utopia.env={ENV}") == ""
