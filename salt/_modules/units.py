@@ -55,6 +55,11 @@ def stretch(name):
         __salt__["service.systemctl_reload"]()
 
 
+def forget_crashes(name):
+    """Let the unit start again after too many starts. That fails for an unknown unit, which its start then reports."""
+    __salt__["cmd.retcode"](["systemctl", "reset-failed", name], python_shell=False, ignore_retcode=True)
+
+
 def read_ahead(names):
     """Read these units in one call, and answer from that for the rest of this run. Only for a dry run."""
     __context__[_AHEAD] = _show(names)

@@ -42,6 +42,13 @@ def watched(name: str) -> dict[str, Any]:
     return _result(name, True, "its services restart one node after another")
 
 
+def startable(name: str) -> dict[str, Any]:
+    """Prepare the start of service `name`. With the configuration of its package, it may have used up its starts."""
+    if name.removesuffix(".service") in __context__.get(_STOPPED, ()) and not __opts__["test"]:
+        __salt__["units.forget_crashes"](name)
+    return _result(name, True, "")
+
+
 def held(name: str, sls: str) -> dict[str, Any]:
     """Answer for `service.mod_watch` in a state of `sls`. Without a comment, Salt may restart service `name` now."""
     unit, role = name.removesuffix(".service"), _role_of(sls)

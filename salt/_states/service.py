@@ -23,9 +23,11 @@ globals().update(_SALTS)
 
 
 def mod_init(low: dict[str, Any]) -> bool:
-    """Prepare a start on a slow machine. Return False, so that Salt calls this before each state of the module."""
+    """Prepare a start. Return False, so that Salt calls this before each state of the module."""
     if low["fun"] == "running" and "units.stretch" in __salt__:  # a formula may have its own module `units`
         __salt__["units.stretch"](str(low["name"]))
+    if low["fun"] == "running" and __pillar__.get("role_units"):
+        __states__["own_role.startable"](str(low["name"]))
     return False
 
 

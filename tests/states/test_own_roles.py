@@ -25,7 +25,7 @@ def _note(name, what):
     if what != "reload":
         pathlib.Path(f"ROOT/{name}.started").write_text(str(int(time.monotonic() * 1e6)))
     return True
-def start(name): return _note(name, "start")
+def start(name): return not pathlib.Path(f"ROOT/{name}.crashed").exists() and _note(name, "start")
 def restart(name): return _note(name, "restart")
 def reload_(name): return _note(name, "reload")
 def status(name, sig=None): return pathlib.Path(f"ROOT/{name}.started").exists()
@@ -39,6 +39,8 @@ def show(name):
     file = pathlib.Path(f"ROOT/{name}.started")
     state, since = ("active", file.read_text()) if file.exists() else ("inactive", "0")
     return {"ActiveState": state, "NeedDaemonReload": "no", "ExecMainStartTimestampMonotonic": since}
+def forget_crashes(name):
+    pathlib.Path(f"ROOT/{name}.crashed").unlink(missing_ok=True)
 """
 RUNNER = """
 import json, sys, salt.config, salt.loader, salt.state
@@ -144,6 +146,19 @@ def test_each_way_to_watch_marks_instead_of_restarting_and_can_be_undone(node):
     assert node.read("calls") == calls
     assert node.apply("by hand", ["site-restart.php8__2-glob"]).ok
     assert {path.name for path in node.root.glob("var/restart-needed/*")} == set(WAYS) - {"php8.2-glob"}
+
+
+def test_a_service_starts_although_it_crashed_with_the_configuration_of_its_package(node):
+    crashed = node.root / "bare.crashed"
+    crashed.touch()
+    node.apply("old", test=True)
+    assert crashed.exists()
+    assert node.apply("old").failed == ()
+    assert node.read("calls")["bare"] == ["start"]
+
+    crashed.touch()
+    assert node.apply("old").ok
+    assert crashed.exists(), "a running service keeps its count of restarts"
 
 
 def test_a_reload_and_the_services_of_other_nodes_are_left_to_salt(node):
