@@ -14,6 +14,8 @@ from bootstrap.contracts.under_way import secret_lines
 from bootstrap.contracts.verdict import Check
 from bootstrap.state.secrets import Secrets
 
+_BACKEND = re.compile(r"backend=<[^>]*>, ")  # in Testinfra's result of a command; it would crowd out the error
+
 
 class OwnResults(plugin.Results):
     """Unlike ours, a site's checks may lack docstrings and messages, and may compare secrets."""
@@ -63,6 +65,7 @@ class OwnResults(plugin.Results):
             return plugin.reason(report)
         crash = getattr(report.longrepr, "reprcrash", None)
         text = self._hidden(crash.message if crash else getattr(report.longrepr, "errorstring", report.longreprtext))
+        text = _BACKEND.sub("", text)
         first, *rest = text.removeprefix("AssertionError: ").strip().splitlines() or ["no reason given"]
         where = [line.strip(" +") for line in rest[:1] if line.startswith(" +")]
         return ", ".join([first, *where])[: plugin.REASON]

@@ -160,6 +160,17 @@ class Old(unittest.TestCase):
     assert not any(secret[start : start + 8] in shown for start in range(len(secret) - 8))
 
 
+def test_a_failed_command_shows_its_error(site):
+    text = """
+import testinfra
+def test_command():
+    testinfra.get_host("local://").check_output("printf 'no %s' entry >&2; false")
+"""
+    (check,) = verified(site, {"states/motd/test_it.py": text}, roles=["site.motd"]).checks
+    assert "no entry" in check.why
+    assert "backend" not in check.why
+
+
 def test_packages_of_one_name_do_not_hide_each_other(site):
     topology = checked_site.TOPOLOGY.replace("formulas:\n", "formulas:\n  motd: {}\n")
     files = {"stage/cluster.yaml": topology, "formulas/motd/init.sls": checked_site.STATE}
