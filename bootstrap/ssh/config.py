@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import os
+import re
 import stat
 import subprocess
 from collections.abc import Iterable
@@ -52,6 +53,12 @@ def write(env: str, machines: Iterable[Machine], key: Path, known: Path) -> Path
     if not path.exists() or path.read_text() != content:
         atomic.write(path, content)
     return path
+
+
+def user_of(env: str, node: str) -> str:
+    """Return as whom the written configuration logs in to a node, or "" if it lacks the node."""
+    found = re.search(rf"(?m)^Host {re.escape(node)}\n(?: .*\n)*?    User (.+)", path_of(env).read_text())
+    return found[1] if found else ""
 
 
 def _block(machine: Machine) -> str:
