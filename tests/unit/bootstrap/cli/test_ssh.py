@@ -1,4 +1,4 @@
-"""`bootstrap ssh` passes a command on unchanged, and tells people when it needs sudo."""
+"""Check that `bootstrap ssh` runs the given command, and suggests sudo if the user is not root."""
 
 import os
 import sys
