@@ -115,9 +115,14 @@ def closed(home: Path, mirror: Path) -> Closed:
 
 
 def test_the_mirror_has_the_tool_that_created_it(wheel: Path, mirror: Path) -> None:
-    def members(path: Path) -> dict[str, tuple[int, int]]:
+    def content(archive: zipfile.ZipFile, member: zipfile.ZipInfo) -> object:
+        # RECORD follows the order of packing. A checkout adds the pages at old paths last; an installation has them.
+        listing = member.filename.endswith(".dist-info/RECORD")
+        return sorted(archive.read(member).splitlines()) if listing else member.CRC
+
+    def members(path: Path) -> dict[str, tuple[object, int]]:
         with zipfile.ZipFile(path) as archive:
-            return {each.filename: (each.CRC, each.external_attr) for each in archive.infolist()}
+            return {each.filename: (content(archive, each), each.external_attr) for each in archive.infolist()}
 
     assert members(mirror / "tools" / wheel.name) == members(wheel)
 
