@@ -43,7 +43,7 @@ def utopia(local, tmp_path_factory):
 
     for name, folder in folders.items():
         shutil.copy(link_probe.__file__, folder / "probe.py")
-        (folder / "Dockerfile").write_text("FROM 127.0.0.1:10500/base/debian\nCOPY probe.py /\n")
+        (folder / "Dockerfile").write_text("ARG REGISTRY\nFROM $REGISTRY/base/debian\nCOPY probe.py /\n")
         (folder / "compose.yaml").write_text(COMPOSE.replace("PROJECT", name))
     yield run
     for name in PROJECTS:

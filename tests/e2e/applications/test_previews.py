@@ -52,6 +52,7 @@ def utopia(local, tmp_path_factory):
     folder = tmp_path_factory.mktemp("previews")
 
     def run(words, *command, status=Exit.OK, given="", token=""):
+        __tracebackhide__ = True  # a traceback would show the token
         line = [UTOPIA, *words.split(), *(("--", *command) if command else ())]
         env = os.environ | ({"UTOPIA_TOKEN": token} if token else {})
         done = subprocess.run(
@@ -62,7 +63,7 @@ def utopia(local, tmp_path_factory):
 
     shutil.copy(link_probe.__file__, folder)
     (folder / "fill.py").write_text(FILL)
-    (folder / "Dockerfile").write_text("FROM 127.0.0.1:10500/base/debian\nCOPY fill.py /\n")
+    (folder / "Dockerfile").write_text("ARG REGISTRY\nFROM $REGISTRY/base/debian\nCOPY fill.py /\n")
     for file, settings in FILES.items():
         (folder / file).write_text(yaml.safe_dump(SHARED | settings))
     yield run

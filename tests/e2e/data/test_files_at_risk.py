@@ -11,13 +11,13 @@ from pathlib import Path
 
 import pytest
 import yaml
-from clients.marathon_api import IMAGE
 from harness.waiting import eventually
+from samples.busybox_image import BASE, base_image  # noqa: F401
 
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 
 UTOPIA = str(Path(sys.executable).with_name("utopia"))
-DOCKERFILE = f"""FROM {IMAGE}
+DOCKERFILE = f"""FROM {BASE}
 WORKDIR /app
 COPY --chown=70 seed .
 RUN chown 70 /app
