@@ -159,7 +159,9 @@ def test_the_destination_alone_has_the_newest_state(lab):
 def test_an_absent_destination_ends_in_a_gap_and_a_new_base(lab):
     db = lab.postgres()
     (spool := db.folder / "wal").parent.mkdir(parents=True)
-    db.start().stop()
+    db.start()
+    eventually(spool.exists, SECONDS, db.log)
+    db.stop()
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=8m,uid=5000", "tmpfs", spool], check=True)
     try:
         with lab.serving():
@@ -167,6 +169,9 @@ def test_an_absent_destination_ends_in_a_gap_and_a_new_base(lab):
             with without_destination(lab):
                 db.add("spooled")
                 spooled = next_second()
+                # A period ends with its last kept segment, and a late visit may have finished that of the row already.
+                db.sql("CREATE TABLE later ()")
+                db.sql("SELECT pg_switch_wal()", "postgres")
                 assert "there are no backups" in db.until(lambda found: found["problem"])["problem"]
                 assert status.current(lab.settings, spooled + 200)["archives"][db.id]["late"]
                 db.sql("CREATE TABLE large AS SELECT gen_random_uuid() FROM generate_series(1, 700000)")
