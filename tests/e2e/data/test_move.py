@@ -121,6 +121,8 @@ def host(local: Cluster, utopia: Utopia) -> Iterator[str]:
 def test_unused_images_go_and_loaded_ones_stay(host: str) -> None:
     pulled = f"{on_node(host, 'ls /etc/docker/certs.d').split()[0]}/base/debian:latest"
     on_node(host, PULL.format(image=pulled), timeout=600)
+    # The agent keeps the containers of ended tasks for a while, and they count as a use.
+    on_node(host, f"docker ps -q --filter status=exited --filter ancestor={pulled} | xargs -r docker rm")
 
     def age_by_a_month() -> dict[str, float]:
         on_node(host, "systemctl start docker-images", timeout=300)
