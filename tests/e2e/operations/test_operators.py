@@ -194,6 +194,7 @@ def test_a_new_operator_needs_only_the_topology_and_ssh(
     try:  # without `publish`, the pillar has other URLs, so the run has changes
         bootstrap("cluster", "--env", theirs, "--only", "machines,salt", env=new).expect()
         kept = [path for path in files if path.startswith(("secrets/", "ca/", "salt/"))]
-        assert [path for path in kept if (tmp_path / "new" / local.env / path).read_bytes() != files[path]] == []
+        changed = {path for path in kept if (tmp_path / "new" / local.env / path).read_bytes() != files[path]}
+        assert changed == {f"ca/{admin}-roles.crt", f"ca/{admin}-roles.key"}  # only a published registry is `localhost`
     finally:
         bootstrap("cluster", "--env", SPEC, "--only", "machines,salt").expect()
