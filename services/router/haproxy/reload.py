@@ -159,13 +159,13 @@ class Loader:
         kept = self._read()
         await asyncio.to_thread(self.install, config, maps, durable=True)
         try:
+            # The connection that has found the new worker stays. The old one may still accept the next.
             return await self._reload(before.pid, fingerprint, failures)
         except (ReloadError, runtime.RuntimeSocketError):
+            await self._worker.reopen()
             if kept is not None:
                 await asyncio.to_thread(self.install, *kept, durable=True)
             raise
-        finally:
-            await self._worker.reopen()
 
     async def _reload(self, pid: int, fingerprint: str, failures: int) -> runtime.Info:
         for _ in range(_ATTEMPTS):

@@ -114,3 +114,29 @@ def test_a_reload_that_collides_with_that_of_a_run_is_repeated(tmp_path, monkeyp
     with pytest.raises(reload.ReloadError, match="another configuration") if fails else contextlib.nullcontext():
         assert asyncio.run(loader.load("new", {}, "new")).pid == 3
     assert (file.read_text(), loaded) == ("old" if fails else "new", [])
+
+
+def test_commands_after_a_reload_reach_the_new_worker_while_the_old_one_still_accepts(tmp_path, monkeypatch):
+    accepting = [(1, "old"), (1, "old"), (2, "new"), (1, "old")]
+
+    async def once(_path, _line, **_more):
+        return ""
+
+    async def answer(reader, writer):
+        pid, fingerprint = accepting.pop(0)
+        with contextlib.closing(writer):
+            while await reader.readline():
+                writer.write(f"Pid: {pid}\ndescription: {fingerprint}\nStopping: 0\nUptime_sec: 0\n\n> ".encode())
+
+    async def reloaded():
+        async with await asyncio.start_unix_server(answer, "admin.sock"):
+            worker = runtime.Runtime("admin.sock")
+            loader = reload.Loader(settings.parse({"marathon_endpoints": ["http://m"], **places}), worker)
+            found = await loader.load("new", {}, "new"), await runtime.info(worker)
+            await worker.reopen()
+            return [each.pid for each in found]
+
+    monkeypatch.setattr(runtime, "once", once)
+    monkeypatch.chdir(tmp_path)  # a socket's path must be short
+    places = {"haproxy_config": str(tmp_path / "edge.cfg"), "maps_dir": str(tmp_path), "haproxy_binary": "/bin/true"}
+    assert asyncio.run(reloaded()) == [2, 2]
