@@ -61,6 +61,7 @@ PARTS = {
     "nightly-services-console": _services("console"),
     "nightly-services-mesos": _services("mesos", "scheduler"),
     "nightly-services-images": _services("drivers", "registry", "utopia"),
+    "nightly-services-backup": _services("backup"),
     "nightly-services-rest": Part(("services", "states")),
     "nightly-local-releases": _e2e(
         "applications/applications",

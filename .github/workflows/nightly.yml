@@ -36,6 +36,7 @@ jobs:
           - nightly-services-console
           - nightly-services-mesos
           - nightly-services-images
+          - nightly-services-backup
           - nightly-services-rest
           - nightly-local-releases
           - nightly-local-tasks
