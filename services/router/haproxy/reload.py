@@ -159,7 +159,7 @@ class Loader:
         kept = self._read()
         await asyncio.to_thread(self.install, config, maps, durable=True)
         try:
-            # The connection that has found the new worker stays. The old one may still accept the next.
+            # Keep the connection to the new worker. Another connection could still reach the old worker.
             return await self._reload(before.pid, fingerprint, failures)
         except (ReloadError, runtime.RuntimeSocketError):
             await self._worker.reopen()

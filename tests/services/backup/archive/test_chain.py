@@ -169,7 +169,7 @@ def test_an_absent_destination_ends_in_a_gap_and_a_new_base(lab):
             with without_destination(lab):
                 db.add("spooled")
                 spooled = next_second()
-                # A period ends with its last kept segment, and a late visit may have finished that of the row already.
+                # A period ends with its last kept segment, so one more segment must end after `spooled`.
                 db.sql("CREATE TABLE later ()")
                 db.sql("SELECT pg_switch_wal()", "postgres")
                 assert "there are no backups" in db.until(lambda found: found["problem"])["problem"]
