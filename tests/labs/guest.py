@@ -14,10 +14,12 @@ import itertools
 import os
 import signal
 import subprocess
+import warnings
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Self
+from typing import Self, TypeVar
 
 from harness.waiting import eventually
 
@@ -38,7 +40,10 @@ export LD_PRELOAD="$2"
 shift 2
 exec "$@"
 """
+# User Mode Linux 6.12 crashes when a process is killed during its fork. On a busy guest, any timeout can do it.
+CRASH_IN_FORK = ("Kernel mode fault at addr 0x40e,", "copy_process")
 
+_Result = TypeVar("_Result")
 _cpus = itertools.cycle(sorted(os.sched_getaffinity(0)))
 
 
@@ -72,8 +77,10 @@ class Guest:
         return self
 
     def __exit__(self, *_: object) -> None:
+        crashed = "Kernel panic" in self._printed()
         self.cut_power()
         subprocess.run(["ip", "link", "delete", self._tap], check=True)
+        assert not crashed, f"the kernel of {self.place.name} crashed:\n{self._tail()}"
 
     def switch_on(self) -> None:
         """Start the kernel, with the disk as the last one left it."""
@@ -103,6 +110,19 @@ class Guest:
     def wait(self, seconds: float = BOOT_SECONDS) -> None:
         """Wait until it has booted."""
         eventually(self._ready, seconds, lambda: f"{self.place.name} did not boot:\n{self._tail()}")
+
+    def despite_crash(self, work: Callable[[], _Result]) -> _Result:
+        """Return the result of `work`. If it fails after CRASH_IN_FORK, boot again and repeat it once."""
+        try:
+            return work()
+        except (AssertionError, subprocess.CalledProcessError):
+            if not all(words in self._printed() for words in CRASH_IN_FORK):
+                raise
+        warnings.warn(f"the kernel of {self.place.name} crashed in a fork, so a command is repeated", stacklevel=2)
+        self.cut_power()
+        self.switch_on()
+        self.wait(3 * BOOT_SECONDS)  # with all services
+        return work()
 
     def run(self, command: str, *, timeout: float = RUN_SECONDS) -> str:
         """Run a shell command as root and return its output. Fail if it fails."""
@@ -146,5 +166,8 @@ class Guest:
     def _console(self) -> Path:
         return self.folder / "console.log"
 
+    def _printed(self) -> str:
+        return self._console.read_text(errors="replace")
+
     def _tail(self) -> str:
-        return self._console.read_text(errors="replace")[-2000:]
+        return self._printed()[-2000:]

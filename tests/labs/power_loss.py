@@ -40,11 +40,15 @@ def bare_host(tmp_path_factory):
         yield made
 
 
-def complete(command):
+def complete(host, command):
     """Run a command that must succeed, and return its seconds."""
-    began = time.monotonic()
-    subprocess.run(command, check=True, stdin=subprocess.DEVNULL, timeout=3 * SECONDS)
-    return time.monotonic() - began
+
+    def seconds():
+        began = time.monotonic()
+        subprocess.run(command, check=True, stdin=subprocess.DEVNULL, timeout=3 * SECONDS)
+        return time.monotonic() - began
+
+    return host.despite_crash(seconds)
 
 
 def interrupt(host, command, seconds, phase=""):

@@ -59,7 +59,7 @@ def phases(host: RentedHost) -> set[str]:
     """Set up the platform, and return the phases of that run."""
     host.describe(NAME)
     host.supply(plan.make(config.load(NAME)), progress)
-    run = bootstrap("cluster", "--env", NAME, "--json", timeout=3 * SECONDS).expect()
+    run = host.despite_crash(lambda: bootstrap("cluster", "--env", NAME, "--json", timeout=3 * SECONDS).expect())
     say(", ".join(f"{phase['name']} {phase['seconds']:.0f}" for phase in run.document["phases"]))
     return {phase["name"] for phase in run.document["phases"]}
 

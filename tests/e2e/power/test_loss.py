@@ -29,7 +29,6 @@ def test_the_first_run_comes_further(host, phases):
     interrupt(host, CLUSTER, chance.uniform(5, 25), chance.choice(phases))
 
 
-@pytest.mark.usefixtures("host")
-def test_the_first_run_ends_verified():
-    complete(CLUSTER)
+def test_the_first_run_ends_verified(host):
+    complete(host, CLUSTER)
     assert lab.in_phase("verify", 0, NAME)

@@ -34,7 +34,7 @@ TORN = re.compile(r"newest line \d\d? s old; dropped lines: \d\d? of the access 
 @pytest.fixture(scope="module")
 def host(tmp_path_factory):
     with bare_host(tmp_path_factory) as made:
-        complete(CLUSTER)
+        complete(made, CLUSTER)
         yield made
 
 
@@ -57,7 +57,7 @@ def interrupt_and_repeat(host, command, seconds, third):
     interrupt(host, command, seconds * (third + random.Random(f"{SEED} {command[3]} {third}").random()) / 3)
     assert page(host, "/data/starts")[: len(starts)] == starts
     await_health("the backup was interrupted")  # that stays a problem until the next backup
-    complete(command)
+    complete(host, command)
     await_health()
 
 
@@ -74,7 +74,7 @@ def new_release():
 @pytest.fixture(scope="module")
 def deploy_seconds(host):
     new_release()
-    return complete(DEPLOY)
+    return complete(host, DEPLOY)
 
 
 @pytest.mark.parametrize("third", THIRDS)
@@ -85,9 +85,9 @@ def test_a_deployment(host, deploy_seconds, third):
 
 
 @pytest.fixture(scope="module")
-def backup_seconds(deploy_seconds):
-    complete(BACKUP)  # the first one takes longer
-    return complete(BACKUP)
+def backup_seconds(host, deploy_seconds):
+    complete(host, BACKUP)  # the first one takes longer
+    return complete(host, BACKUP)
 
 
 def backups():
@@ -102,7 +102,7 @@ def test_a_backup(host, backup_seconds, third):
     new = backups() - earlier
     assert new
     for name in new:
-        complete((*BACKUP, "--verify", name))
+        complete(host, (*BACKUP, "--verify", name))
 
 
 @pytest.mark.usefixtures("backup_seconds")
