@@ -18,7 +18,9 @@ from labs.lab import SPEC, bootstrap, healthy, say, wait_for
 _OF_THIS_COMPUTER = {"DiskFilling", "MemoryLow", "ElasticsearchDiskFull"}
 # The applications of tests have little CPU on purpose, and their load does not go on for a day.
 _UNDER_LOAD = 'utopia_app_cpu_periods_total{app="/e2e'
-_PASSING_SECONDS = 240  # the last sample may show a state that passes, such as a reload
+# The last sample may show a state that passes, such as a reload.
+# If a series ends while Prometheus restarts, queries return its last value for five more minutes.
+_PASSING_SECONDS = 360
 
 
 @contextmanager
