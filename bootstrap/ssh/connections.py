@@ -20,6 +20,7 @@ from bootstrap.base import pace, paths
 from bootstrap.ssh import errors as ssh_errors
 from bootstrap.ssh import keys as ssh_keys
 from bootstrap.ssh import known_hosts
+from bootstrap.ssh.jump_channel import JumpChannel
 from bootstrap.ssh.login import Login
 from bootstrap.topology.model import Machine
 
@@ -73,6 +74,22 @@ class Connections:
             _LOGINS[self.env, machine.node] = time.monotonic()
         return _transport(connection)
 
+    def session(self, machine: Machine, seconds: float) -> paramiko.Channel:
+        """Return a channel for one command. If the kept connection has ended meanwhile, open another.
+
+        OpenSSH ends a connection if the last command's input arrives after that command has exited.
+        """
+        kept = self._connections.get(machine.node)
+        transport = self.to(machine)
+        try:
+            return transport.open_session(timeout=seconds)
+        except (OSError, EOFError, paramiko.SSHException) as error:
+            refused = isinstance(error, paramiko.SSHException) and transport.is_active()  # or not answered
+            if refused or self._connections.get(machine.node) is not kept:
+                raise
+        self.drop(machine.node)
+        return self.to(machine).open_session(timeout=seconds)
+
     def drop(self, node: str) -> None:
         """Close one connection, if it is open."""
         connection = self._connections.pop(node, None)
@@ -103,7 +120,7 @@ class Connections:
 
     def _offered(self, machine: Machine, kinds: Iterable[str]) -> paramiko.PKey:
         sock = self._channel(machine) or socket.create_connection((machine.address, machine.port), CONNECT_SECONDS)
-        transport = paramiko.Transport(sock)
+        transport = paramiko.Transport(sock)  # type: ignore[arg-type]  # it takes anything like a socket
         try:
             transport.banner_timeout = CONNECT_SECONDS
             transport.get_security_options().key_types = tuple(kinds)
@@ -112,14 +129,15 @@ class Connections:
         finally:
             transport.close()
 
-    def _channel(self, machine: Machine) -> paramiko.Channel | None:
+    def _channel(self, machine: Machine) -> JumpChannel | None:
         """Return a channel to the machine's port through its jump host, or None for a direct connection."""
         if machine.through is None:
             return None
         try:
             transport = self._hop(machine.through)
-            return transport.open_channel(
-                "direct-tcpip", (machine.address, machine.port), ("127.0.0.1", 0), timeout=CONNECT_SECONDS
+            target = machine.address, machine.port
+            return JumpChannel(
+                transport.open_channel("direct-tcpip", target, ("127.0.0.1", 0), timeout=CONNECT_SECONDS)
             )
         except paramiko.ChannelException as error:
             raise ssh_errors.no_way(machine, error) from error

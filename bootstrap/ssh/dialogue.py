@@ -54,7 +54,7 @@ class Dialogue:
             words = ["sudo", "-n", *words]
         seconds = pace.for_answer(CONNECT_SECONDS, machine.node)
         try:
-            self._channel = self._hosts.connections.to(machine).open_session(timeout=seconds)
+            self._channel = self._hosts.connections.session(machine, seconds)
             self._channel.settimeout(_ANSWER_SECONDS)
             self._channel.exec_command(shlex.join(words))
             self._channel.sendall(password)

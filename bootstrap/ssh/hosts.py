@@ -11,6 +11,7 @@ import shlex
 import threading
 import time
 from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import IO, Protocol, TypeVar
 
@@ -28,6 +29,7 @@ from bootstrap.topology.model import Machine
 AT_ONCE = 32  # concurrent connections; each costs about 0.1 s of this machine's CPU
 KEEP_OPEN = 64  # with more nodes than this, connections are closed after each command
 _CHUNK = 1 << 18
+_LAST_INPUT_SECONDS = 1.0  # limited, because the source of the input may be silent
 
 T = TypeVar("T")
 _OnLine = Callable[[str], None]
@@ -102,9 +104,9 @@ class Hosts:
         node = machine.node
         with self._locks[node]:
             try:
-                transport = self.connections.to(machine)
+                channel = self.connections.session(machine, pace.for_answer(CONNECT_SECONDS))
                 seconds = timeout + pace.for_answer(CONNECT_SECONDS, node)
-                status, out, err = _execute(transport, command, stdin, seconds, on_line)
+                status, out, err = _execute(channel, command, stdin, seconds, on_line)
             except (OSError, EOFError, paramiko.SSHException) as error:
                 self.connections.drop(node)
                 raise ssh_errors.lost(machine, error) from error
@@ -203,16 +205,15 @@ def _stream(stdin: bytes | str | IO[bytes] | None) -> IO[bytes] | None:
 
 
 def _execute(
-    transport: paramiko.Transport, command: str, stdin: _Input | None, seconds: float, on_line: _OnLine | None = None
+    channel: paramiko.Channel, command: str, stdin: _Input | None, seconds: float, on_line: _OnLine | None = None
 ) -> tuple[int, bytes, bytes]:
     """Run a command. Input, errors and output have a thread each, so no full buffer can block the others."""
     deadline = time.monotonic() + seconds
-    channel = transport.open_session(timeout=pace.for_answer(CONNECT_SECONDS))
+    feeder = threading.Thread(target=_feed, args=(channel, stdin), daemon=True)
     try:
         channel.settimeout(seconds)
         channel.exec_command(command)
         err = io.BytesIO()
-        feeder = threading.Thread(target=_feed, args=(channel, stdin), daemon=True)
         drain = threading.Thread(target=_drain_quietly, args=(channel.recv_stderr, err), daemon=True)
         feeder.start()
         drain.start()
@@ -229,7 +230,10 @@ def _execute(
             raise paramiko.SSHException("the connection was lost while a command was running")
         return channel.exit_status, out.getvalue(), err.getvalue()
     finally:
-        channel.close()
+        with suppress(EOFError):  # the connection has ended, and the channel with it
+            channel.close()
+        if feeder.is_alive():  # sshd gives the channel's number to the next command, which must not get this input
+            feeder.join(_LAST_INPUT_SECONDS)
 
 
 def _feed(channel: paramiko.Channel, stdin: _Input | None) -> None:
