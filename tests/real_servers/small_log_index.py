@@ -48,7 +48,7 @@ class SmallLogIndex:
         self.install_template()
 
     def unpack(self) -> None:
-        packages = {"java": "default-jre-headless", "unzip": "unzip"}
+        packages = {f"{JAVA}/bin/java": "default-jre-headless", "unzip": "unzip"}  # `java` on PATH may be another
         engine.install(packages, lambda _node, _text: None, why="the log index is tested with the real program")
         archive = store.ensure(["elasticsearch-small"], lambda _node, _text: None)["elasticsearch-small"]
         subprocess.run(["unzip", "-q", archive.path, "-d", self._folder], check=True)
