@@ -3,7 +3,7 @@
 import sys
 from pathlib import Path
 
-__version__ = "0.6.0"
+__version__ = "0.7.0"
 
 # Only an installation has this folder. Its `utopia` comes first: the developers' wheel may be of another release.
 SHIPPED = Path(__file__).resolve().with_name("_shipped")

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING
 
 from utopia.base.older.module_paths import MOVED
 
-__version__ = "0.6.0"
+__version__ = "0.7.0"
 
 if not TYPE_CHECKING:  # mypy would accept any name
 

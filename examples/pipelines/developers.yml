@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - name: Install utopia  # a console of another release redirects to its own wheel
-        run: pipx install "$CONSOLE/utopia-0.6.0-py3-none-any.whl"
+        run: pipx install "$CONSOLE/utopia-0.7.0-py3-none-any.whl"
       - run: utopia validate
 
   deploy:
@@ -34,7 +34,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - name: Install utopia
-        run: pipx install "$CONSOLE/utopia-0.6.0-py3-none-any.whl"
+        run: pipx install "$CONSOLE/utopia-0.7.0-py3-none-any.whl"
       - name: Build, push and deploy  # fails if the release is rolled back
         env:
           UTOPIA_TOKEN: ${{ secrets.UTOPIA_TOKEN }}

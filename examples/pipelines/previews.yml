@@ -23,7 +23,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false, ref: '${{ github.event.pull_request.head.sha }}'}
       - name: Install utopia
-        run: pipx install "$CONSOLE/utopia-0.6.0-py3-none-any.whl"
+        run: pipx install "$CONSOLE/utopia-0.7.0-py3-none-any.whl"
       - name: Deploy the preview  # its last lines have the addresses
         if: github.event.action != 'closed'
         env:

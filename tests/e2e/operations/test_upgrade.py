@@ -99,7 +99,8 @@ def test_from_the_first_release_with_a_kill_half_way(lab):
         pytest.param("0.2.0", marks=pytest.mark.nightly),
         pytest.param("0.3.0", marks=pytest.mark.nightly),
         pytest.param("0.4.0", marks=pytest.mark.nightly),
-        pytest.param("0.5.0", marks=pytest.mark.release),
+        pytest.param("0.5.0", marks=pytest.mark.nightly),
+        pytest.param("0.6.0", marks=pytest.mark.release),
     ],
     indirect=True,
 )
