@@ -11,21 +11,18 @@ from services.console.records import steps
 from simulation.cluster.daemons import CONSOLES
 from simulation.workload import FILES
 from simulation.world import CART, WORKER
-from utopia.base.older.module_paths import MOVED
 
 
 def _former_serve(folder):
     """Import the console and `utopia` of a checkout beside today's."""
-    for name in MOVED:
-        if name.startswith("services.common."):  # it uses today's, by their released paths
-            importlib.import_module(name)
+    # It uses today's `services.common`, which lacks only the loader of its older module paths.
+    sys.modules["services.common.old_paths"] = mock.Mock()
     today = {
         name: sys.modules.pop(name) for name in list(sys.modules) if name.startswith(("services.console", "utopia"))
     }
-    finders = [each for each in sys.meta_path if "services.console.context" not in getattr(each, "_moved", ())]
     with (
         mock.patch.object(services, "__path__", [f"{folder}/services"]),
-        mock.patch.multiple(sys, meta_path=finders, path=[folder, *sys.path]),
+        mock.patch.multiple(sys, meta_path=[*sys.meta_path], path=[folder, *sys.path]),
     ):
         program = importlib.import_module("services.console.program")
     assert program.conductor.__file__.startswith(folder)
