@@ -1,13 +1,12 @@
-# The site of `make docs`. The menu comes from docs/index.md, and redirects from docs/moved.yaml.
+# The site of `make docs`. The menu comes from docs/index.md.
 site_name: Utopia
 site_dir: build/site
 strict: true
 use_directory_urls: false
-hooks: [packaging/manual/pages.py, packaging/manual/changelog.py, packaging/manual/redirects.py]
+hooks: [packaging/manual/pages.py, packaging/manual/changelog.py]
 exclude_docs: |
   *.py
   __pycache__/
-  /moved.yaml
 validation:
   omitted_files: warn
   absolute_links: warn

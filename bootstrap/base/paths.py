@@ -24,12 +24,7 @@ def as_in_checkout(path: Path) -> Path:
 
 
 def doc(page: str) -> str:
-    """Return the path of a page of the documentation, for messages. A page's former name leads to today's page."""
-    if "/" not in page:
-        lines = (CHECKOUT / "docs" / "moved.yaml").read_text().splitlines()  # not by PyYAML, which slows down --help
-        moved = dict(line.split(": ") for line in lines if line[:1].isalpha())
-        place = moved.get(page) or moved.get(page.partition("#")[0], page)
-        page = place if "#" in page else place.partition("#")[0]
+    """Return the path of a page of the documentation, for messages."""
     return str(CHECKOUT / "docs" / page) if INSTALLED else f"docs/{page}"
 
 

@@ -6,7 +6,6 @@ import subprocess
 from collections import Counter
 
 import pytest
-import yaml
 from markdown_it import MarkdownIt
 
 from bootstrap.base.paths import CHECKOUT
@@ -45,21 +44,14 @@ def test_the_upgrade_leads_to_the_steps_in_the_changelog():
     assert built("CHANGELOG.md").count("<table") == tables
 
 
-def test_each_old_address_leads_to_its_new_one():
-    moved = yaml.safe_load((DOCS / "moved.yaml").read_text())
-    assert moved
-    assert [old for old, new in moved.items() if f'"{new.replace(".md", ".html")}"' not in built(old)] == []
-
-
 def test_the_build_fails_on_each_kind_of_broken_link(tmp_path):
     (docs := tmp_path / "docs").mkdir()
     (docs / "start").mkdir()
     (docs / "start/unlisted.md").write_text("# B\n")
     (docs / "index.md").write_text("# A\n[a](no-page.md) [b](#no-anchor) [c](../no-file.py)\n")
-    (docs / "moved.yaml").write_text("old.md: index.md#no-section\n")
     (tmp_path / "CHANGELOG.md").write_text("# C\n")
     for name in ("mkdocs.yml", "packaging"):
         (tmp_path / name).symlink_to(CHECKOUT / name)
     command = [CHECKOUT / ".venv-docs/bin/mkdocs", "build"]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert (done.returncode, "Aborted with 5 warnings" in done.stdout + done.stderr) == (1, True), done.stderr
+    assert (done.returncode, "Aborted with 4 warnings" in done.stdout + done.stderr) == (1, True), done.stderr

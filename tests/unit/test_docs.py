@@ -20,13 +20,6 @@ PAGES = sorted(
     for pattern in ("*.md", "docs/**/*.md", *(f"{folder}/**/README.md" for folder in FOLDERS))
     for page in paths.CHECKOUT.glob(pattern)
 )
-MOVED = yaml.safe_load((DOCS / "moved.yaml").read_text())
-# Messages and alerts of 0.1.0 to 0.3.0 print the paths of these pages.
-PRINTED = (
-    *("backup", "certificates", "company-login", "edge-address", "elasticsearch", "errors", "fluentd", "logs"),
-    *("nodes", "operations", "other-registries", "providers", "recovery", "rehearsal", "restore", "rules"),
-    *("scheduler", "secrets", "upgrade"),
-)
 # Output that a guide takes from a transcript: the page, the file of transcripts, and the start of the title.
 SHOWN = (
     ("develop/containers", "changes", "more instances"),
@@ -102,18 +95,6 @@ def test_the_manual_sends_no_reader_to_a_readme() -> None:
     assert [page.name for page in DOCS.rglob("*.md") if "README.md" in page.read_text()] == []
 
 
-def test_a_former_page_leads_to_its_new_place() -> None:
-    assert [new for new in MOVED.values() if not leads_somewhere(DOCS / "index.md", new)] == []
-    assert [old for old in MOVED if "#" not in old and not (paths.CHECKOUT / paths.doc(old)).is_file()] == []
-    assert paths.doc("restore.md") == paths.doc("operate/backup.md") == "docs/operate/backup.md"
-    assert paths.doc("operations.md#ports") == "docs/operate/network.md#ports"
-
-
-def test_a_path_that_a_release_prints_is_listed_as_moved() -> None:
-    assert [name for name in PRINTED if f"{name}.md" not in MOVED] == []
-    assert [page.name for page in DOCS.glob("*.md")] == ["index.md"], "the site and the wheel generate the pointers"
-
-
 def test_the_product_names_only_todays_pages() -> None:
     mention = re.compile(r"""(?:docs/|doc\(["'])([a-z/-]+\.md(?:#[\w-]+)?)""")
     named = {
@@ -124,7 +105,7 @@ def test_the_product_names_only_todays_pages() -> None:
         for page in mention.findall(file.read_text())
     }
     assert named
-    assert [(file, page) for file, page in named if page in MOVED or not leads_somewhere(DOCS / "index.md", page)] == []
+    assert [(file, page) for file, page in named if not leads_somewhere(DOCS / "index.md", page)] == []
 
 
 def test_the_readme_shows_what_the_first_deployment_prints() -> None:

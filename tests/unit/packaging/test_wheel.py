@@ -10,7 +10,6 @@ import zipfile
 from pathlib import Path
 
 import pytest
-import yaml
 from labs.installation import Installation, build_wheel, run
 
 from bootstrap import __version__
@@ -28,7 +27,7 @@ from bootstrap.salt import files
 for name in builders.BUILDERS:
     print(name, builders.fingerprint(name, {}))
 print(wheelhouse.key(), image.key(sorted(path.parent.name for path in paths.SALT.glob("*/install.sls")), {}, ""))
-print(files.state_sums(paths.SALT), files.extensions_hash(files.extensions(paths.SALT)))
+print(files.sums(files.states(paths.SALT)), files.extensions_hash(files.extensions(paths.SALT)))
 """
 OWN_WHEEL = """
 import pathlib
@@ -139,17 +138,9 @@ def test_vagrant_keeps_its_data_in_the_state_folder(installed: Installation, tmp
 
 
 def test_messages_name_installed_pages(installed: Installation, tmp_path: Path) -> None:
-    program = "from bootstrap.base import paths; print(open(paths.doc('errors.md')).read(), end='')"
+    program = "from bootstrap.base import paths; print(open(paths.doc('reference/exit-statuses.md')).read(), end='')"
     page = paths.CHECKOUT / "docs/reference/exit-statuses.md"
     assert run(installed.bin / "python", "-c", program, cwd=tmp_path) == page.read_text()
-
-
-def test_each_old_path_of_a_page_leads_to_its_new_one(installed: Installation) -> None:
-    docs = installed.shipped / "docs"
-    moved = yaml.safe_load((paths.CHECKOUT / "docs/moved.yaml").read_text())
-    assert (docs / "errors.md").read_text().startswith("This page has moved to [reference/exit-statuses.md#bootstrap]")
-    assert [old for old, new in moved.items() if f"]({new})" not in (docs / old.partition("#")[0]).read_text()] == []
-    assert [new for new in moved.values() if not (docs / new.partition("#")[0]).is_file()] == []
 
 
 def test_an_installation_builds_a_wheel_with_the_same_pages(
