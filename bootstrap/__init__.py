@@ -9,5 +9,3 @@ __version__ = "0.7.0"
 SHIPPED = Path(__file__).resolve().with_name("_shipped")
 if SHIPPED.is_dir():
     sys.path.insert(0, str(SHIPPED))
-
-from utopia.base.older.module_paths import MOVED  # noqa: E402, F401 - the import makes the released paths work

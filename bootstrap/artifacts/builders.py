@@ -61,14 +61,12 @@ def manual_files(docs: Path) -> list[Path]:
 
 _IMAGE = paths.CHECKOUT / "packaging" / "image"
 _MESOS = paths.CHECKOUT / "packaging" / "mesos"
-_ON_AGENTS = [
-    paths.CHECKOUT / "utopia/base" / name for name in ("channels.py", "older/module_paths.py", "older/module_paths.tsv")
-]
+_CHANNELS = paths.CHECKOUT / "utopia" / "base" / "channels.py"
 _SERVICES = paths.CHECKOUT / "packaging" / "services"
 _DEBIAN = (debian_system.SCRIPT, Path(debian_system.__file__), Path(apt_sources.__file__), Path(debian.__file__))
 BUILDERS: Mapping[str, Builder] = {
     "mesos": Builder(
-        _MESOS / "build.py", engine.BUILDING_PROGRAMS, (_MESOS, paths.CHECKOUT / "services" / "agent", *_ON_AGENTS)
+        _MESOS / "build.py", engine.BUILDING_PROGRAMS, (_MESOS, paths.CHECKOUT / "services" / "agent", _CHANNELS)
     ),
     "task-image": Builder(_IMAGE / "task" / "build.py", debian_system.PROGRAMS, (_IMAGE / "task", *_DEBIAN)),
     "base-image": Builder(

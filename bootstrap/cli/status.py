@@ -13,7 +13,6 @@ from bootstrap.base import hints
 from bootstrap.base.errors import ExitStatus
 from bootstrap.base.events import amount
 from bootstrap.base.report import Report
-from utopia.base.older import renamed
 
 if TYPE_CHECKING:
     from bootstrap.health import Health
@@ -24,7 +23,6 @@ ROWS_PER_ROLE = 8  # more healthy nodes of one role than this become one row
 PROBLEMS = 12  # printed problems; --json has all
 
 
-@renamed.parameter("_parser", "parser")
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("--all", action="store_true", help="show a row for every role of every node")
@@ -44,7 +42,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     address.follow(cluster)
     fresh.ensure(cluster, report)
     found = status.ask(cluster)
-    every = getattr(args, "all", False)
+    every = args.all
     if report.as_json:
         report.json(found.as_json())
     elif found.uninstalled and not every:

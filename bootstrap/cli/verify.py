@@ -32,7 +32,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run the checks. Return status 13 if one fails or if they could not run."""
-    verdict = _reported(args, report) if getattr(args, "junit", None) else _verdict(args, report)
+    verdict = _reported(args, report) if args.junit else _verdict(args, report)
     if report.as_json:
         report.json(verdict.as_json())
         return ExitStatus.OK if verdict.ok else ExitStatus.VERIFY

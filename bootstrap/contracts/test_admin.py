@@ -13,7 +13,6 @@ import pytest
 from testinfra.host import Host
 
 from bootstrap.contracts.node_facts import SECONDS, Facts, closed, missing, not_running
-from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.side_by_side import early
 from bootstrap.health.net import UnansweredError, get, send
 from bootstrap.salt import api as salt_api
@@ -159,7 +158,6 @@ def test_minions(under_way_here: dict[str, Future[Any]], cluster: Cluster) -> No
     assert not silent, f"silent: {', '.join(silent)}"
 
 
-@formerly("facts", "cluster")
 def test_keys(facts: Facts, made: Plan) -> None:
     """The master knows the keys of the nodes and no others"""
     accepted = {line.removeprefix("minions/") for line in facts.lines("salt-keys") if line.startswith("minions/")}

@@ -12,7 +12,6 @@ from testinfra.host import Host
 from bootstrap.base import paths
 from bootstrap.contracts import failed_units, outsider
 from bootstrap.contracts.node_facts import SECTIONS, Facts, Leaks, closed, gather, left, missing, not_running, script
-from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import settles
 from bootstrap.contracts.under_way import UnderWay
 from bootstrap.contracts.verdict import MARKED
@@ -155,7 +154,6 @@ def test_sysctl(facts: Facts, node: Node, made: Plan, component_settings: Callab
     assert not wrong, "; ".join(wrong)
 
 
-@formerly("facts", "node", "made")
 def test_clock(facts: Facts, node: Node, made: Plan, hosts: Callable[[str], Host]) -> None:
     """Its clock follows its time servers (machines of a lab have the clock of their host)"""
     if _in_lab(made, node):

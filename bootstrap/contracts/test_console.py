@@ -12,7 +12,6 @@ from testinfra.host import Host
 from bootstrap.base import paths
 from bootstrap.contracts import credential_helpers, sites
 from bootstrap.contracts.node_facts import SECONDS
-from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import settles
 from bootstrap.contracts.side_by_side import early
 from bootstrap.contracts.zookeeper_session import may_write, session
@@ -54,7 +53,6 @@ def test_edges(cluster: Cluster) -> None:
 
 
 @early
-@formerly("cluster", "secrets")
 def test_state_is_closed(cluster: Cluster) -> None:
     """Only the console's login reads people and tokens in ZooKeeper, or changes anything"""
     with session(cluster) as client:

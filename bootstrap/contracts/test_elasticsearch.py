@@ -12,7 +12,6 @@ from testinfra.host import Host
 from bootstrap.base import paths
 from bootstrap.contracts import store_files
 from bootstrap.contracts.node_facts import SECONDS, Facts, not_running
-from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.contracts.side_by_side import early
 from bootstrap.health import View, elasticsearch
@@ -90,7 +89,6 @@ def test_a_shipper_adds_and_reads_nothing(
 
 
 @settles
-@formerly("cluster", "members")
 def test_one_cluster(cluster: Cluster, made: Plan, members: Sample[dict[str, Member]]) -> None:
     """All members are in the same cluster, and no shard is lost"""
     silent = {name: member.why for name, member in members().items() if member.why}

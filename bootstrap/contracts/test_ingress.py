@@ -14,7 +14,6 @@ from kazoo.exceptions import NoAuthError
 
 from bootstrap.base import paths
 from bootstrap.contracts.node_facts import SECONDS, Facts, missing
-from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import settles
 from bootstrap.contracts.side_by_side import early
 from bootstrap.contracts.zookeeper_session import may_write, session
@@ -82,7 +81,6 @@ def test_unknown_host(node: Node, ports: Mapping[str, int]) -> None:
 
 
 @settles
-@formerly("node", "ports", "cluster")
 def test_certificate(
     node: Node, ports: Mapping[str, int], cluster: Cluster, login: Login | None, ca: Path | None
 ) -> None:
@@ -132,14 +130,11 @@ def test_api(node: Node, ports: Mapping[str, int], login: Login | None, ca: Path
 
 
 @settles
-@formerly("node", "ports", "login", "ca")
-def test_view(
-    node: Node, ports: Mapping[str, int], cluster: Cluster | None, login: Login | None, ca: Path | None
-) -> None:
+def test_view(node: Node, ports: Mapping[str, int], cluster: Cluster, login: Login | None, ca: Path | None) -> None:
     """HAProxy serves Marathon's current tasks, if the provider can report that"""
     state = ingress.facts(str(node.address), ports["api"], login, ca=ca, seconds=SECONDS)
     if state is None:
-        if cluster and cluster.with_role(marathon.ROLE):
+        if cluster.with_role(marathon.ROLE):
             ingress.require_sight(str(node.address), ports["api"], seconds=SECONDS)
         return  # it reports no more; the sample application below shows the rest
     assert state["applied"], f"HAProxy does not have the current routes: {state['last_error']}"

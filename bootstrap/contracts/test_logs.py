@@ -10,7 +10,6 @@ from bootstrap.base import pace, paths
 from bootstrap.base.events import brief
 from bootstrap.contracts.delays import DELAYS
 from bootstrap.contracts.node_facts import SECONDS
-from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.plugin import Selection
 from bootstrap.contracts.under_way import UnderWay
 from bootstrap.health import log_index, log_probe, logs
@@ -66,7 +65,6 @@ def test_nothing_lost(node: Node, seen: dict[str, Seen]) -> None:
     )
 
 
-@formerly("cluster", "canaries")
 def test_canary(cluster: Cluster, selection: Selection, canaries: dict[str, float]) -> None:
     """The line of a container on each agent is found"""
     assert set(canaries) == set(log_probe.agents(cluster)) & {node.name for node in selection.nodes(ROLE)}

@@ -13,7 +13,6 @@ from bootstrap.base import pace
 from bootstrap.contracts import credential_helpers, mesos_message
 from bootstrap.contracts.mesos_smoke import NO_NAMES, REACHES, Smoke
 from bootstrap.contracts.node_facts import SECONDS, Facts
-from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.contracts.side_by_side import early
 from bootstrap.health import mesos
@@ -68,16 +67,14 @@ def test_version(facts: Facts, node: Node, port: int, artifacts: dict[str, Entry
     assert get(str(node.address), port, "/version", seconds=SECONDS).json()["version"] == version
 
 
-@formerly("node", "port", "reader", "component_settings")
 def test_configuration_in_force(
-    node: Node, cluster: Cluster | None, port: int, reader: Login, component_settings: Callable[[str], dict[str, Any]]
+    node: Node, cluster: Cluster, port: int, reader: Login, component_settings: Callable[[str], dict[str, Any]]
 ) -> None:
     """The agent uses our flags, and its own part of the cgroup tree"""
     found = mesos.read(str(node.address), port, "/flags", reader, seconds=SECONDS)["flags"]
     wanted = component_settings(ROLE)["flags"]
     others = component_settings("docker")["registries"].values()
-    has_registry = cluster.with_role("registry") if cluster else found["docker"].endswith("-with-logins")
-    if has_registry or any("user" in entry or "helper" in entry for entry in others):
+    if cluster.with_role("registry") or any("user" in entry or "helper" in entry for entry in others):
         wanted = {**wanted, "docker": "/usr/lib/utopia/docker-with-logins"}  # it calls the one of the setting
     wrong = mesos.differences(wanted, found, slow=pace.slowness(node.name) > 1)
     if "docker_config" in found and "docker_config" not in wanted:
@@ -140,7 +137,6 @@ def test_registered(node: Node, registered: Sample[dict[str, dict[str, Any]]]) -
 
 
 @settles
-@formerly("cluster", "registered")
 def test_no_strangers(made: Plan, registered: Sample[dict[str, dict[str, Any]]]) -> None:
     """Only agents of the topology are registered"""
     strange = registered().keys() - {str(node.address) for node in made.cluster.with_role(ROLE)}

@@ -12,7 +12,6 @@ from testinfra.host import Host
 from bootstrap.base import pace
 from bootstrap.contracts import mesos_message, store_files
 from bootstrap.contracts.node_facts import SECONDS, Facts
-from bootstrap.contracts.older.calls import formerly
 from bootstrap.contracts.settling import Sample, settles
 from bootstrap.contracts.side_by_side import early
 from bootstrap.contracts.under_way import answered, at_once
@@ -106,7 +105,6 @@ def test_agreement(cluster: Cluster, port: int, operator: Login, metrics: Sample
 
 
 @settles
-@formerly("cluster", "metrics")
 def test_registry(cluster: Cluster, made: Plan, metrics: Sample[dict[str, dict[str, float]]]) -> None:
     """The replicated registry is recovered, with a copy on every master"""
     wrong = [name for name, values in metrics().items() if values.get("registrar/log/recovered") != 1]

@@ -132,7 +132,7 @@ class SaltApi:
     ) -> dict[str, NodeReturn]:
         """Apply states on nodes at once. `on_return` gets each return as it arrives. `pillar`: for this job only.
 
-        `sums`: checksums of all files of the master, so that nodes need not request them (`salt_files.state_sums`).
+        `sums`: checksums of all files of the master, so that nodes need not request them (`Context.state_sums`).
         `on_wait` gets a quiet node and what it waits for, whenever the node is asked whether it still works.
 
         A node runs one job of states at a time, so `timeout` starts again when it finishes another.

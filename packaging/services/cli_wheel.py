@@ -17,7 +17,6 @@ from bootstrap.base import paths
 FOLDER = paths.CHECKOUT / "utopia"
 # A package `services` would collide with the developers' own, so the wheel has services/database at another path.
 _DATABASE = "utopia/client/databases/program"
-_OLD_PATHS = "utopia/base/older/module_paths.tsv"
 LICENSE = paths.CHECKOUT / "LICENSE"
 METADATA = """\
 Metadata-Version: 2.4
@@ -59,8 +58,6 @@ def wheel(folder: Path) -> tuple[str, bytes]:
     files = {f"utopia/{path.relative_to(folder)}": path.read_bytes() for path in builders.source_files(folder)}
     program = folder.with_name("services") / "database"
     files |= {f"{_DATABASE}/{path.relative_to(program)}": path.read_bytes() for path in builders.source_files(program)}
-    if table := files.get(_OLD_PATHS):
-        files[_OLD_PATHS] = _own_rows(table.decode()).encode()
     files |= {
         f"{info}/METADATA": METADATA.format(version=found[1]).encode(),
         f"{info}/WHEEL": WHEEL.encode(),
@@ -68,12 +65,6 @@ def wheel(folder: Path) -> tuple[str, bytes]:
         f"{info}/licenses/LICENSE": LICENSE.read_bytes(),
     }
     return f"{name}-py3-none-any.whl", _zipped({**files, f"{info}/RECORD": _record(files, f"{info}/RECORD")})
-
-
-def _own_rows(table: str) -> str:
-    """Return the released paths and names that this wheel has."""
-    rows = re.sub(r"\bservices\.database\b", _DATABASE.replace("/", "."), table).splitlines(keepends=True)
-    return "".join(row for row in rows if row.startswith("utopia."))
 
 
 def _record(files: Mapping[str, bytes], own: str) -> bytes:

@@ -21,8 +21,7 @@ from bootstrap.base import paths
 FILE = "utopia-services_1.tar"
 SCRIPT = "package/dist/htmx.min.js"
 SHARED = (  # used by all services
-    *(f"utopia/{package}/__init__.py" for package in ("base", "base/older", "client", "model")),
-    *("utopia/base/older/module_paths.py", "utopia/base/older/module_paths.tsv"),
+    *(f"utopia/{package}/__init__.py" for package in ("base", "client", "model")),
     *("services/common/", "utopia/__init__.py", "utopia/model/names.py", "utopia/base/suggestions.py"),
     *(
         "utopia/base/pem_file.py",

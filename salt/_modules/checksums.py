@@ -14,7 +14,6 @@ import zlib
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-__virtual_aliases__ = ("seals",)  # its name in 0.5.0
 CHECKED = Path("/run/utopia-seals")
 _BLOCK = 2**20
 

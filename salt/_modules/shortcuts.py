@@ -19,7 +19,7 @@ _HEAD = 2 * len(_VERSIONS)
 
 
 @contextlib.contextmanager
-def taken(sums, test=False):  # noqa: ARG001 - callers of 0.4.0 pass it
+def taken(sums):
     """Reuse compiled templates inside the block. `sums`: path -> SHA-256 of all files that the master serves."""
     roles = tuple(path.removesuffix("role.yaml") for path in sums if path.endswith("/role.yaml"))  # also theirs
     sums = {path: digest for path, digest in sums.items() if not path.startswith(roles)}

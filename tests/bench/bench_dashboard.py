@@ -41,13 +41,13 @@ from bench_scheduler import (  # noqa: E402 - after the path is known
 )
 from clients.dashboard_pages import paths  # noqa: E402
 from simulated_master import HOST, SICK, nothing, receive, simulate  # noqa: E402
+from stand_ins import stored_changes  # noqa: E402
 from stand_ins.large_platform import deploy, index, metrics, router  # noqa: E402
 from stand_ins.small_console import small_console, token_of  # noqa: E402
 
 from services.common.zookeeper.connection import Connection  # noqa: E402
 from services.console.pages.session import COOKIE  # noqa: E402
 from services.console.platform.service import Service  # noqa: E402
-from services.console.records import history  # noqa: E402
 from services.console.records.documents import LIVE, Release  # noqa: E402
 from services.console.server import application  # noqa: E402
 from services.console.state.store import Store  # noqa: E402
@@ -84,7 +84,7 @@ def console(scheduler: str, mesos: str, hosts: str, apps: int, pipe: Pipe) -> No
         version = await loop.run_in_executor(None, receive, pipe) or ""
         for number in (1, 2):
             release = Release(release=number, id="", by="dev1", version=version, result=LIVE)
-            await history.create(made.store, APP, release)
+            await stored_changes.add_release(made.store, APP, release)
         await deploy(made, APP)
         pipe.send("ready")
         await loop.run_in_executor(None, receive, pipe)

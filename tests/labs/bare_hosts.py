@@ -21,7 +21,7 @@ from harness.limits import stretched
 
 from bootstrap.artifacts import apt_sources
 from bootstrap.base import engine, file_lock, paths
-from bootstrap.drivers import image
+from bootstrap.drivers import image_base
 from bootstrap.drivers.docker import CGROUP_V2_MARK
 from bootstrap.drivers.docker_cli import attempt, docker, inspect, labelled
 from bootstrap.drivers.docker_machine import BOOT, boot_arguments
@@ -195,7 +195,7 @@ class BareHosts:
 
 def ensure_image(release: Release | None = None) -> str:
     """Return the image of a bare host. Build it once, from Debian's base system."""
-    base = image.base_reference(_quiet, release)
+    base = image_base.base_reference(_quiet, release)
     script = _CONTAINER_SH.read_text() + _INSTALL
     reference = f"utopia-bare:{hashlib.sha256(f'{base}{script}'.encode()).hexdigest()[:16]}"
     name = f"utopia-bare-image-{reference.partition(':')[2]}"

@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 from real_servers import data_agent
 from samples.self_signed import certificate
+from stand_ins import stored_changes
 from stand_ins.shop_console import Answers
 from stand_ins.small_console import serving, small_console, token_of
 
@@ -14,7 +15,7 @@ from bootstrap.state.certificates import Authority
 from services.console import audit
 from services.console.api import limits
 from services.console.data import agents
-from services.console.records import data_hosts, history
+from services.console.records import data_hosts
 from services.console.records.documents import LIVE, Release
 from services.console.settings import Agents
 from utopia.model.names import data_folder
@@ -64,7 +65,7 @@ class Platform:
     def released_on(self, *hosts):
         for number, host in enumerate(hosts, 1):
             release = Release(release=number, id="", by="dev1", version="v1", result=LIVE, host=host)
-            asyncio.run(history.create(self.console.store, "shop/db", release))
+            asyncio.run(stored_changes.add_release(self.console.store, "shop/db", release))
 
     def remembered(self):
         return asyncio.run(data_hosts.read(self.console.store, "shop/db"))

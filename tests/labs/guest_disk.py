@@ -16,7 +16,7 @@ from pathlib import Path
 from bootstrap.artifacts import apt_sources, package_repository
 from bootstrap.base import engine, paths
 from bootstrap.base.process import Progress, run
-from bootstrap.drivers import image
+from bootstrap.drivers import image, image_base
 from bootstrap.drivers.disk import INPUTS, SIZE_GIB, cached, container
 from bootstrap.drivers.docker_cli import docker
 from bootstrap.topology import config
@@ -73,7 +73,7 @@ def machine_image(release: Release, progress: Progress) -> str:
     if release == apt_sources.release():
         return image.ensure(local, progress)
     agent = local.with_role("mesos-agent")[0]
-    settings = {**local.driver_settings, "base": image.base_reference(progress, release)}
+    settings = {**local.driver_settings, "base": image_base.base_reference(progress, release)}
     return image.ensure(replace(local, driver_settings=settings, nodes=(agent,)), progress)
 
 

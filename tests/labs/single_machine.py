@@ -13,7 +13,7 @@ from harness.waiting import eventually
 
 from bootstrap.artifacts import store, wheelhouse
 from bootstrap.base import engine, file_lock, paths
-from bootstrap.drivers import baking, image
+from bootstrap.drivers import baking, image, image_base
 from bootstrap.drivers.docker import CGROUP_V2_MARK
 from bootstrap.drivers.docker_cli import attempt, docker, inspect
 from bootstrap.drivers.docker_machine import boot_arguments
@@ -49,13 +49,14 @@ class Machine:
 def ensure_image(release: Release) -> str:
     """Return the image, which is much smaller than that of clusters. Build it once."""
     engine.ensure(print)
-    base, artifacts = image.base_reference(print, release), store.ensure(["task-image"], print)
+    base, artifacts = image_base.base_reference(print, release), store.ensure(["task-image"], print)
     key = image.key(["docker"], artifacts, base)
     reference = f"utopia-single:{key}"
     with file_lock.exclusive(baking.lock_of(key)):
         if not inspect("image", [reference]):
             wheels = wheelhouse.ensure(print)
-            baking.bake(reference, base=base, components=["docker"], artifacts=artifacts, wheels=wheels, progress=print)
+            with baking.prepared(key, base=base, components=["docker"], wheels=wheels, progress=print) as name:
+                baking.finish(name, reference, components=["docker"], artifacts=artifacts, progress=print)
     return reference
 
 

@@ -29,7 +29,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.cli.shared import context
 
     from_environment.check(args)
-    if getattr(args, "all", False):
+    if args.all:
         from utopia.cli.sets import deploy
 
         return deploy.plan(args, screen)

@@ -25,7 +25,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.cli.sets import remove
     from utopia.cli.shared import context
 
-    is_set = getattr(args, "all", False)
+    is_set = args.all
     if not (args.yes or screen.asks):
         raise UsageError("there is no terminal to ask; nothing was changed", f"utopia remove{' --all' * is_set} --yes")
     if is_set:

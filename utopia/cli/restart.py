@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import argparse
 
-from utopia.base.older import renamed
 from utopia.cli.shared.parser import wait_option, yes_option
 from utopia.client.screen.output import Screen
 
 HELP = "Replace the instances, as a deployment does; changed secrets go live"
 
 
-@renamed.parameter("_parser", "parser")
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.add_argument("--process", default="", metavar="NAME", help="restart only this process, for example worker")
@@ -33,7 +31,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         app=context.app(args),
         wait=args.wait,
         verdict=args.verdict,
-        yes=getattr(args, "yes", False),
+        yes=args.yes,
     )
     given = {"process": args.process, "why": args.why}
     return deployment.run({"do": "restart", **{name: value for name, value in given.items() if value}})

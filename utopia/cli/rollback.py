@@ -31,7 +31,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.cli.sets import watch
     from utopia.cli.shared import context
 
-    if (name := getattr(args, "stop_set", None)) is not None:
+    if (name := args.stop_set) is not None:
         if (
             args.release is not None
             or args.stop is not None
@@ -48,9 +48,9 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         console=context.console(args),
         app=context.app(args),
         timeout=args.timeout,
-        yes=getattr(args, "yes", False),
+        yes=args.yes,
     )
-    if (stopped := getattr(args, "stop", None)) is not None:
+    if (stopped := args.stop) is not None:
         if args.release is not None or args.only or not 0 <= stopped < 10**9:
             raise UsageError("--stop takes one release, and no --only; nothing was changed", "utopia rollback --help")
         return deployment.stop(stopped)

@@ -34,7 +34,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         console=context.console(args),
         app=context.app(args),
         wait=args.wait,
-        yes=getattr(args, "yes", False),
+        yes=args.yes,
     )
     for index, (process, instances) in enumerate(wanted):
         if index:

@@ -26,7 +26,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.model import definition
     from utopia.model.definition import DefinitionError
 
-    if getattr(args, "all", False):
+    if args.all:
         return _all(args, screen)
     text = context.text(args)
     if problem := editor_schema.refresh(editor_schema.OF_APPLICATIONS, Path(args.file)):

@@ -51,7 +51,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         from bootstrap.cli.backup import platform
 
         return (platform.rehearse if args.rehearse else platform.run)(cluster, args, report)
-    if args.remove is not None or getattr(args, "repair", False):
+    if args.remove is not None or args.repair:
         option = "--repair" if args.remove is None else "--remove"
         raise UsageError(
             f"{option} is for backups at a destination, not for snapshots of the log index",

@@ -47,7 +47,7 @@ def run(cluster: Cluster, args: argparse.Namespace, report: Report) -> ExitStatu
         call = partial(service.call, context, progress=partial(report.progress, backup.ROLE))
         if args.list:
             return _list(call("list"), report)
-        if getattr(args, "repair", False):  # callers of older releases lack it
+        if args.repair:
             return _repair(call, report)
         if args.verify:
             return _verify(call, args.verify, cluster.env, report)

@@ -59,7 +59,7 @@ def lay_out(root: Path) -> None:
 
 def _copy_modules(folder: Path) -> None:
     base = _CHECKOUT / "utopia/base"  # both ends of `utopia forward` run the same channels.py
-    for module in (*_AGENT.rglob("*.py"), base / "channels.py", *base.glob("older/module_paths.*")):
+    for module in (*_AGENT.rglob("*.py"), base / "channels.py"):
         relative = module.relative_to(_CHECKOUT)
         for package in reversed(relative.parents[:-1]):
             (folder / package).mkdir(parents=True, exist_ok=True)
@@ -67,8 +67,7 @@ def _copy_modules(folder: Path) -> None:
         shutil.copy(module, folder / relative)
     older = folder / "utopia_mesos"
     older.mkdir()
-    shutil.copy(HERE / "python/utopia_mesos/__init__.py", older)
-    # Executors survive an upgrade. Those of older releases start this file by its path when their task ends.
+    # Executors survive an upgrade. Those of 0.2.0 to 0.5.0 start this file by its path when their task ends.
     shutil.copy(_AGENT / "executor/docker/log.py", older / "docker_log.py")
 
 

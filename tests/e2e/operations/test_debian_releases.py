@@ -7,7 +7,7 @@ from collections.abc import Callable
 import pytest
 from labs.lab import SPEC, bootstrap, on_node, say
 
-from bootstrap.drivers import image
+from bootstrap.drivers import image_base
 from bootstrap.topology import debian
 
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 @pytest.fixture(scope="module")
 def base() -> str:
     """Return an image of Debian 13, from which machines can be made."""
-    return image.base_reference(lambda _node, text: say(text), DEBIAN_13)
+    return image_base.base_reference(lambda _node, text: say(text), DEBIAN_13)
 
 
 @pytest.mark.parametrize("node", ["control-3", "agent-2", "edge-1"])

@@ -51,13 +51,11 @@ def test_pip_installs_the_wheel_of_this_checkout(tmp_path: Path) -> None:
 def test_the_wheel_alone_has_its_released_paths_and_the_image_of_databases(cli_wheel, tmp_path):
     zipfile.ZipFile(io.BytesIO(cli_wheel.wheel(cli_wheel.FOLDER)[1])).extractall(tmp_path)
     script = """if True:
-        import importlib.util, pkgutil, utopia
+        import importlib.util
         assert not importlib.util.find_spec("services")
-        from utopia.databases.image.database import postgres
-        list(map(importlib.import_module, utopia.MOVED))
-        from utopia.databases.image.database.engine import check_whole
-        list(map(pkgutil.resolve_name, utopia.base.older.module_paths.NAMES))
-        print(utopia.client.databases.building._CONTEXT)
+        from utopia.definition import read
+        from utopia.client.databases import building
+        print(building._CONTEXT)
     """
     libraries = {"PYTHONPATH": sysconfig.get_path("purelib")}  # without its .pth files, which lead to the checkout
     shown = subprocess.check_output([sys.executable, "-S", "-c", script], cwd=tmp_path, env=libraries, text=True)

@@ -24,11 +24,3 @@ def test_an_executor_of_0_5_0_still_removes_its_container(tmp_path):
     program, log = tmp_path / package.HOME / "python/utopia_mesos/docker_log.py", tmp_path / "log"
     subprocess.run([sys.executable, "-IS", program, log, "touch", tmp_path / "removed"], check=True)
     assert (tmp_path / "removed").exists()
-
-
-def test_the_released_names_import_on_a_node(tmp_path):
-    package.lay_out(tmp_path)
-    program = "from utopia_mesos import data_server; import utopia.channels; print(data_server.__file__)"
-    folder = tmp_path / package.HOME / "python"
-    found = subprocess.check_output([sys.executable, "-ES", "-c", program], cwd=folder, text=True)
-    assert found.strip() == str(folder / "services/agent/server.py")

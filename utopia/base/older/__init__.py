@@ -1,1 +1,1 @@
-"""Keep the module paths, parameters and abbreviations of older releases, for all our programs."""
+"""Keep the abbreviations of released options, for both command lines."""

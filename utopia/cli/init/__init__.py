@@ -5,18 +5,11 @@ from __future__ import annotations
 import argparse
 import os
 from pathlib import Path
-from typing import Any
 
 from utopia.base.errors import UsageError
 from utopia.client.screen.output import Screen
 
 HELP = "Create utopia.yaml: try the application, and detect its settings"
-
-_NEWER: dict[str, Any] = {  # options that callers of an earlier release do not pass
-    **dict.fromkeys(("team", "project", "dockerfile"), ""),
-    **dict.fromkeys(("compose", "profile", "database"), ()),
-    **dict.fromkeys(("no_compose", "no_pull", "keep_names", "no_trial", "offline"), False),
-}
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
@@ -86,7 +79,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.init import starter
     from utopia.init.application.outcome import Outcome
 
-    args = argparse.Namespace(**_NEWER | vars(args))
+    args = argparse.Namespace(**vars(args))
     args.env_files = [str(each) for each in args.config if isinstance(each, Path)]
     args.config = [each for each in args.config if not isinstance(each, Path)]
     if args.source and args.env_files:

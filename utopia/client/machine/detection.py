@@ -7,42 +7,25 @@ from dataclasses import dataclass, field
 
 from utopia.client.machine import probes
 from utopia.client.screen import dangers
-from utopia.model.definition import Application, health_request
+from utopia.model.definition import health_request
 from utopia.model.definition.values import TCP_PORTS
 
 PORT = 8080  # in the variable PORT, which many applications read
 PATHS = ("/health", "/healthz", "/ping", "/health/", "/healthz/", "/")
 START_SECONDS = 30.0
 _REJECTED = (400, 421)  # statuses for an unknown host name
-_SMALLEST = 64  # MiB
-_FOR_DATABASES = Application("", "").memory  # an empty one says little about its needs
 
 
 @dataclass(frozen=True, slots=True)
 class Detected:
-    """`port` is None for a worker. `used` is in MiB, and `seconds` the time until it was measured.
+    """`tcp` is a port of the edges if the application does not speak HTTP. `notes` has what a person must check."""
 
-    `tcp` is a port of the edges if the application does not speak HTTP. `notes` has what a person must check.
-    """
-
-    port: int | None
+    port: int
     path: str
     status: int
-    used: int
-    seconds: float
     tcp: int | None = None
-    data: str = ""
     notes: tuple[str, ...] = ()
-    more_data: tuple[str, ...] = ()  # further folders
     doubt: str = field(default="", compare=False)  # the one of `notes` that questions a guessed `health` or `private`
-
-    @property
-    def memory(self) -> int:
-        """Return a limit with free space above the used memory: a power of two."""
-        limit = _FOR_DATABASES if self.tcp else _SMALLEST
-        while limit < 1.5 * self.used:
-            limit *= 2
-        return limit
 
 
 def data_among(volumes: Sequence[str]) -> list[str]:
@@ -81,7 +64,7 @@ def protocol(port: int, outside: int, host: str) -> Detected:
         doubt = ""
         if root.is_late:
             notes.append(doubt := f"no answer to HTTP within {START_SECONDS:g} s; for a web server, remove `private`")
-        return Detected(port, "", 0, 0, 0.0, tcp=edge_port(port), notes=tuple(notes), doubt=doubt)
+        return Detected(port, "", 0, tcp=edge_port(port), notes=tuple(notes), doubt=doubt)
     statuses = {path: answer.status for path, answer in answers.items()}
     # A redirect to HTTPS or to a login comes for paths that do not exist, too.
     path = _failing(statuses, outside, host) or next((path for path in PATHS if 200 <= statuses[path] < 300), "/")
@@ -91,9 +74,9 @@ def protocol(port: int, outside: int, host: str) -> Detected:
     status = statuses[path]
     rejects_all = all(each in _REJECTED for each in statuses.values())
     if health_request.passes(status) or rejects_all or _is_error(status):  # a check of the port would hide a failure
-        return Detected(port, path, status, 0, 0.0, notes=tuple(notes))
+        return Detected(port, path, status, notes=tuple(notes))
     doubt = f"no usual health path works (/ returned {status}), so only the port is checked; add `health: PATH`"
-    return Detected(port, "", 0, 0, 0.0, notes=(*notes, doubt), doubt=doubt)
+    return Detected(port, "", 0, notes=(*notes, doubt), doubt=doubt)
 
 
 def edge_port(port: int) -> int:

@@ -44,12 +44,12 @@ def sentence(text: str, target: Target) -> str:
     return _IN_SENTENCE.sub(completed, text)
 
 
-def lines(texts: Iterable[str], target: Target, *, sentences: bool = True) -> Iterator[str]:
+def lines(texts: Iterable[str], target: Target) -> Iterator[str]:
     """Yield the lines of a report. Its steps start with `next:` or `undo:`."""
     is_step = False
     for text in texts:
         is_step = text.lstrip().startswith(("next: ", "undo: ")) or (is_step and text.startswith(" "))
-        yield step(text, target) if is_step else sentence(text, target) if sentences else text
+        yield step(text, target) if is_step else sentence(text, target)
 
 
 def document(value: Any, target: Target) -> Any:

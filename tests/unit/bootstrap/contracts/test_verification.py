@@ -179,7 +179,7 @@ def test_a_failed_unit_of_the_owner_is_a_warning(small, contracts, monkeypatch, 
     expected = f"agent-1: failed, but not part of the platform: mine.service; see `{look}`"
     assert (verdict.ok, verdict.as_json()["warnings"]) == (True, [expected])
     monkeypatch.setattr(command, "_verdict", lambda *_: verdict)
-    assert command.run(argparse.Namespace(), Report()) == ExitStatus.OK
+    assert command.run(argparse.Namespace(junit=None), Report()) == ExitStatus.OK
     assert f"warning: {expected}" in capsys.readouterr().err
 
 
@@ -276,7 +276,7 @@ def test_names_that_do_not_exist_are_suggested() -> None:
 
 
 def test_a_role_that_no_chosen_node_has(small: Cluster) -> None:
-    args = argparse.Namespace(env="small", role=["zookeeper"], node=["agent-1"])
+    args = argparse.Namespace(env="small", role=["zookeeper"], node=["agent-1"], junit=None)
     with pytest.raises(UsageError, match="no node fits role zookeeper and node agent-1"):
         command.run(args, Report())
 
@@ -288,7 +288,7 @@ def test_json(
     verdict = Verdict("small", (Check("base", "agent-1", "Is well", why),), (), 0.1, "small")
     monkeypatch.setattr(verify, "verify", lambda *_args, **_kwargs: verdict)
     monkeypatch.setattr(whose_machines, "refuse", lambda _cluster: None)  # machines of that name may run here
-    args = SimpleNamespace(env="small", role=[], node=[])
+    args = SimpleNamespace(env="small", role=[], node=[], junit=None)
     assert command.run(args, Report(as_json=True)) == status
     assert '"Is well"' in capsys.readouterr().out
 

@@ -281,9 +281,9 @@ def test_debians_packages_do_not_wait_for_artifacts_and_an_image_is_saved_once(b
 
 
 def test_machines_never_start_from_a_base_image_that_the_operator_supplies(monkeypatch):
-    assert image_base.reference() != f"utopia-base:{image.base_key()}"
+    assert image_base.reference() != f"utopia-base:{image_base.base_key()}"
     entries = catalogue.load()
     own = replace(entries["base-image"], sha256="aa", sources=(catalogue.Source("url", "file:///own.tar"),))
     monkeypatch.setattr(image_base, "base_reference", lambda _progress: "plain")
     with catalogue.read_by(lambda: {**entries, "base-image": own}):
-        assert (image_base.reference(), image_base.ensure(print)) == (f"utopia-base:{image.base_key()}", "plain")
+        assert (image_base.reference(), image_base.ensure(print)) == (f"utopia-base:{image_base.base_key()}", "plain")

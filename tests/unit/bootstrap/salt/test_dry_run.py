@@ -56,6 +56,6 @@ def test_many_nodes_are_asked_in_portions() -> None:
 
 
 def test_sums_are_those_of_what_the_master_serves() -> None:
-    served, sums = salt_files.states(paths.SALT), salt_files.state_sums(paths.SALT)
+    served, sums = salt_files.states(paths.SALT), salt_files.sums(salt_files.states(paths.SALT))
     assert {f"{salt_files.STATES}/{path}" for path in sums} == served.keys()
     assert all(len(digest) == 64 for digest in sums.values())

@@ -25,6 +25,7 @@ from bootstrap.operations.rotation import table
 from bootstrap.phases import Context, role_restart
 from bootstrap.phases.live import members, safety
 from bootstrap.topology import config, plan
+from bootstrap.topology.model import Door
 from bootstrap.topology.pinned import changes
 
 # The paths that answer 200 on each member.
@@ -47,7 +48,7 @@ def check_plan(made):
     assert made.node_pillar["control-1"]["monitoring"]["health"]["ledger"].endswith("/ready")
     assert changes.wanted(made.cluster)["ledger.data_dir"] == "/var/lib/ledger"
     rotated = {name: table.password(name) for name in table.expand(made, ["passwords"])}
-    assert rotated["ledger-operator"].doors == (table.Door("ledger", "https", "/accounts", tls=True),)
+    assert rotated["ledger-operator"].doors == (Door("ledger", "https", "/accounts", tls=True),)
     assert "zookeeper-ledger" in rotated
     script = wiping.script(made, made.cluster.with_role("ledger")[0])
     assert script.index("stop mesos-master") < script.index("stop ledger") < script.index("stop zookeeper")

@@ -10,7 +10,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import RefusedError
 from bootstrap.drivers import Created
 from bootstrap.operations.restore import bare
-from bootstrap.operations.restore.plans import Step
+from bootstrap.operations.restore.plans import RestorePhase
 from bootstrap.phases import Context
 from bootstrap.state import node_records, shared_files, unfinished_restore
 from bootstrap.topology import config, plan
@@ -31,7 +31,7 @@ class Machines:
 
     def restore(self, backup):
         names = tuple(node.name for node in self.plan.cluster.nodes)
-        bare.run(Context(self.plan, print), Step("bare", "restore.steps", (), names, backup=backup))
+        bare.run(Context(self.plan, print), RestorePhase("bare", "restore.steps", (), names, backup=backup))
         return unfinished_restore.read("local")
 
 

@@ -5,7 +5,7 @@ import pytest
 from bootstrap.backups import service
 from bootstrap.base.errors import BusyError, RefusedError
 from bootstrap.operations.restore import steps
-from bootstrap.operations.restore.plans import Step
+from bootstrap.operations.restore.plans import RestorePhase
 from bootstrap.state import unfinished_restore
 from bootstrap.topology import config, plan
 
@@ -16,7 +16,8 @@ BACKUP = "20260101-000000"
 def run(tmp_path, monkeypatch):
     monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path))
     context = steps.Restoration(plan.make(config.load("small")), print, None, {})
-    return lambda name: steps.run(context, Step(name, "restore.steps", (), ("admin-1",), backup=BACKUP))
+    functions = {step.name: step.function for step in (steps.STATE, steps.HOLD, steps.END_HOLD, *steps.LOAD.values())}
+    return lambda name: functions[name](context, RestorePhase(name, "restore.steps", (), ("admin-1",), backup=BACKUP))
 
 
 def test_a_load_waits_for_that_of_a_killed_attempt_and_is_not_repeated(run, monkeypatch):

@@ -83,7 +83,7 @@ def test_an_endless_redirect_is_named():
 @pytest.mark.parametrize(("answer", "port", "tcp"), [("", 5432, 15432), ("-ERR unknown\r\n", 6379, 15379)])
 def test_a_database_gets_a_port_of_the_edges(answer, port, tcp):
     found = detected(lambda _request: answer, port)
-    assert (found.path, found.tcp, found.memory) == ("", tcp, 256)
+    assert (found.path, found.tcp) == ("", tcp)
 
 
 def test_an_error_of_the_engine_is_no_empty_list_of_ports():

@@ -1,1 +1,0 @@
-"""What only programs for older releases need of the checks."""

@@ -1,1 +1,0 @@
-"""Keep what only programs for older releases need."""
