@@ -6,6 +6,7 @@ docs/packages.py has the order for `bootstrap`.
 from __future__ import annotations
 
 import ast
+import pkgutil
 import re
 import runpy
 from fnmatch import fnmatch
@@ -17,7 +18,6 @@ from pathlib import Path
 import pytest
 
 from bootstrap.base import paths
-from utopia.base.older.module_paths import MOVED
 
 DRAWING = runpy.run_path(str(paths.CHECKOUT / "docs" / "packages.py"))
 LAYERS, ROOT = DRAWING["LAYERS"], DRAWING["ROOT"]
@@ -49,7 +49,7 @@ def test_the_picture_shows_the_imports_of_today() -> None:
 PACKAGES = ("bootstrap", "services", "utopia")
 BELOW_ALL = ("utopia.__version__",)  # it needs nothing else of its package
 # Packages and single modules, from the top to the bottom.
-UTOPIA_LAYERS = ("__init__", "cli", "init", "client", "model", "base")
+UTOPIA_LAYERS = ("__init__", "definition", "cli", "init", "client", "model", "base")
 CONSOLE_LAYERS = (
     *("__init__", "__main__", "program", "server", "failed_requests", "login"),
     *(
@@ -80,10 +80,6 @@ SCHEDULER_LAYERS = (
 )
 # Code for older releases -> the files of today that may import it. Each is a place where input enters or output leaves.
 DOORS = {
-    # Calls of Python programs.
-    "utopia.base.older.module_paths": ["bootstrap/__init__.py", "services/__init__.py", "utopia/__init__.py"],
-    "utopia.base.older.renamed": ["bootstrap/cli/status.py", "utopia/cli/restart.py"],
-    "bootstrap.contracts.older": ["bootstrap/contracts/test_*.py"],
     # Command lines, topologies and the keys of `--json`.
     "utopia.base.older.abbreviations": ["*/cli/shared/parser.py"],
     "bootstrap.health.older.without_login": ["bootstrap/cli/backup/*", "bootstrap/*/status.py"],
@@ -94,11 +90,6 @@ DOORS = {
     "bootstrap.topology.older.defaults": [
         *("bootstrap/topology/config.py", "bootstrap/health/status.py", "bootstrap/health/diagnosis/collect.py"),
     ],
-    # Answers of older consoles.
-    "utopia.cli.older.databases": ["utopia/cli/deploy/deployment.py"],
-    "utopia.cli.older.restore": ["utopia/cli/database/restore.py"],
-    "utopia.cli.older.restore_keys": ["utopia/cli/data/backups.py", "utopia/cli/database/restore.py"],
-    "utopia.cli.older.sets": ["utopia/cli/sets/steps.py"],
     # What an older release has stored or created.
     "bootstrap.topology.older": [
         *("bootstrap/topology/release_record.py", "bootstrap/state/state_folder.py", "bootstrap/phases/upgrade.py"),
@@ -179,9 +170,17 @@ def test_a_program_imports_only_what_is_installed_with_it(package: str, installe
     assert [(file, name) for file, name in ours if not name.startswith(installed)] == []
 
 
-def test_the_product_imports_by_the_paths_of_today() -> None:
-    found = _all_imports(*PACKAGES, "packaging", "reference")
-    assert [(file, name) for file, name in found if name in MOVED or name.rpartition(".")[0] in MOVED] == []
+@pytest.mark.parametrize(
+    "name",
+    [
+        "utopia.definition:read",
+        "bootstrap.base.paths:CHECKOUT",
+        "bootstrap.contracts.own_plugin",
+        "bootstrap.contracts.settling:settles",
+    ],
+)
+def test_a_name_that_users_are_shown_imports(name: str) -> None:
+    assert pkgutil.resolve_name(name)
 
 
 def test_the_code_of_today_imports_older_code_only_through_its_doors() -> None:

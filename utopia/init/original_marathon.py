@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
@@ -27,11 +26,15 @@ _REASONS = {
 
 
 class Platform(NamedTuple):
-    """What is known about an environment. Bamboo accepts no new `edge`, and 0.5.0 lacks `edge.https_redirects`."""
+    """What is known about an environment. Bamboo accepts no new `edge`."""
 
     is_original: bool = False
     is_bamboo: bool = False
-    corrects_redirects: bool = True
+
+    @property
+    def corrects_redirects(self) -> bool:
+        """Return whether a deployment accepts `edge.https_redirects`."""
+        return not (self.is_original or self.is_bamboo)
 
 
 def is_used(screen: Screen, saved: Environment) -> bool:
@@ -42,13 +45,11 @@ def is_used(screen: Screen, saved: Environment) -> bool:
 def originals(screen: Screen, saved: Environment) -> Platform:
     """Return whether the environment is known to run it, and what its edges can do."""
     try:
-        about = Console(saved).get("/v1/about") if saved.url else {}
+        about = Console(saved).about() if saved.url else {}
     except UtopiaError as error:
         screen.warn(f"cannot check which settings the environment accepts: {error.what}")
         return Platform()
-    is_original, is_bamboo = about.get("scheduler") == "marathon", about.get("ingress") == "bamboo"
-    is_older = () < tuple(map(int, re.findall(r"[0-9]+", str(about.get("version"))))) < (0, 6)
-    return Platform(is_original, is_bamboo, not (is_original or is_bamboo or is_older))
+    return Platform(about.get("scheduler") == "marathon", about.get("ingress") == "bamboo")
 
 
 def fit_container(given: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:

@@ -137,13 +137,13 @@ def _rights(token: Any) -> str:
 def _add_token(console: Any, args: argparse.Namespace) -> tuple[Any, list[str]]:
     from utopia.client.console import without_dns
 
-    more = {"also": args.also} if args.also else {}  # earlier consoles do not know this key
-    only_previews = getattr(args, "only_previews", False)
+    more = {"also": args.also} if args.also else {}
+    only_previews = args.only_previews
     more |= {"actions": ["preview"]} if only_previews else {}
+    if only_previews and args.also:
+        console.about()  # a console that is too old would grant these rights for live applications, too
     answer = console.post("/v1/tokens", {"name": args.name, "team": args.team, "days": args.days, **more})
-    if only_previews and args.also and "scope" not in answer:
-        Screen().warn("until the platform is upgraded, the rights of --also hold for live applications, too")
-    elif only_previews and (idle := {"certificate", "push"}.intersection(args.also)):
+    if only_previews and (idle := {"certificate", "push"}.intersection(args.also)):
         Screen().warn(f"--also {min(idle)} has no effect with --only-previews")
     usage = f"UTOPIA_TOKEN=... utopia {'preview NAME' if only_previews else 'deploy'} -e {console.environment.url}"
     if login := without_dns.login(console.environment, console.environment.url, "--token-stdin"):

@@ -121,12 +121,12 @@ def _accept(args: argparse.Namespace, screen: Screen) -> int:
     from utopia.cli.shared import context
     from utopia.client.console.client import app_path
 
-    app = context.app(args)
+    app, console = context.app(args), context.console(args)
+    if args.may_be_empty:
+        console.about()  # a console that is too old would ignore the option
     query = "?may_be_empty=true" if args.may_be_empty else ""
-    answer = context.console(args).post(f"{app_path(app)}/data/accept{query}", {})
+    answer = console.post(f"{app_path(app)}/data/accept{query}", {})
     screen.json(answer)
-    if args.may_be_empty and not answer.get("may_be_empty"):
-        screen.warn("this console is too old for --may-be-empty; repeat the command after its upgrade")
     if answer.get("may_be_empty"):
         screen.line(f"{app} may empty the folders on {answer['host']} that were reported, or are empty now.")
     elif answer["accepted"]:

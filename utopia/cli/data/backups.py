@@ -119,7 +119,6 @@ def _row(backup: Json) -> tuple[str, ...]:
 def restore(args: argparse.Namespace, screen: Screen, **more: str) -> int:
     """Replace the data by the backup `args.name`, or by the newest. `more`: further keys of the request."""
     from utopia.cli.deploy.deployment import Deployment
-    from utopia.cli.older import restore_keys
     from utopia.cli.shared import context
 
     if "/" in args.name:  # `data move` takes the application in this place
@@ -132,8 +131,7 @@ def restore(args: argparse.Namespace, screen: Screen, **more: str) -> int:
     deployment = Deployment(screen=screen, console=context.console(args), app=context.app(args), wait=args.wait)
     request = {"do": "restore", "backup": args.name, "to": args.to, **more}
     question = f"Replace the data of {deployment.app}, and restart it?"
-    with restore_keys.known_to(deployment.console, request):
-        if args.plan:
-            deployment.free_plan(request)
-            return Exit.OK
-        return deployment.run(request, agree=lambda _: args.yes or screen.confirm(question))
+    if args.plan:
+        deployment.free_plan(request)
+        return Exit.OK
+    return deployment.run(request, agree=lambda _: args.yes or screen.confirm(question))

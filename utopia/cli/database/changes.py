@@ -31,7 +31,7 @@ def upgrade(args: argparse.Namespace, screen: Screen, console: Console, row: Jso
     new = replace(old, version=args.to or versions[-1])
     # An image that can read the backups of the former version keeps that ability.
     tag = tags.of(new, old.version if new != old else tags.former(row["image"]))
-    shared = f"{console.get('/v1/about')['registry']['pull']}/{server.repository(server.SHARED, new.engine)}:{tag}"
+    shared = f"{console.about()['registry']['pull']}/{server.repository(server.SHARED, new.engine)}:{tag}"
     request = {"do": "deploy", "file": new.file(args.patience), "image": shared, "why": f"upgrade to {new.title}"}
     request["image"] = image.for_upgrade(screen, console, new, tag, request)
     deployment = Deployment(screen=screen, console=console, app=old.id, wait=args.wait)

@@ -16,7 +16,7 @@ from utopia.model.definition.databases import ENGINES
 
 def pushed(screen: Screen, console: Console, team: str, engine: str, tag: str, *, mirror: str = "") -> str:
     """Return the name of the new image, as the platform pulls it."""
-    about = console.get("/v1/about")
+    about = console.about()
     if not about["registry"]:
         what = f"{about['environment']} has no registry for the image; nothing was changed"
         raise UtopiaError(what, Exit.INVALID, next_steps=["ask an operator to add the role `registry`"])

@@ -22,9 +22,7 @@ def run(screen: Screen, console: Console, row: dict[str, Any], *, asks: bool) ->
     _announce(screen, console, app, row["users"])
     if asks and not screen.confirm(f"Change the password of {app} on {console.environment.name}?"):
         raise DeclinedError
-    if (accepted := set_watch.send(console, {"password": app, "wait": _WAIT_SECONDS})) is None:
-        what = "this console is too old for `database password`; nothing was changed"
-        raise UtopiaError(what, Exit.INVALID, next_steps=["ask an operator to upgrade the platform"])
+    accepted = set_watch.send(console, {"password": app, "wait": _WAIT_SECONDS})
     screen.json({"accepted": accepted})
     screen.line(f"The platform has accepted the set {accepted['id']}. This command only watches from now on.")
     watch, began = set_watch.Watch(screen, console, accepted), time.monotonic()

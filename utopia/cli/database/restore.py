@@ -9,8 +9,6 @@ from typing import Any
 from utopia.base.errors import DeclinedError, Exit, UsageError
 from utopia.cli.data import backups
 from utopia.cli.deploy.deployment import Deployment, check_capacity
-from utopia.cli.older import restore as older_restore
-from utopia.cli.older import restore_keys
 from utopia.cli.sets import watch as set_watch
 from utopia.client.console.client import Console, app_path, error_of
 from utopia.client.screen import layout
@@ -22,7 +20,7 @@ Json = dict[str, Any]
 
 
 def run(args: argparse.Namespace, screen: Screen, console: Console, row: Json) -> int:
-    """Restore the database of this row. An older console rejects the newer keys, so they are sent only if needed."""
+    """Restore the database of this row."""
     if args.at and args.backup:
         raise UsageError("--at cannot be combined with --backup; nothing was changed", "use one of them")
     more = {"at": _time(args.at, screen)} if args.at else {}
@@ -38,7 +36,7 @@ def run(args: argparse.Namespace, screen: Screen, console: Console, row: Json) -
         raise UsageError(f"{what}; nothing was changed", f"add --into {row['name']}-restored")
     request = {"do": "restore", "backup": args.backup, "to": args.to, "of": row["name"], **more}
     new = Deployment(screen=screen, console=console, app=f"{row['team']}/{name}", wait=args.wait)
-    with restore_keys.known_to(console, request), screen.about(screen.file, new.app):
+    with screen.about(screen.file, new.app):
         if args.plan:
             check_capacity(new.free_plan(request))
             return Exit.OK
@@ -84,11 +82,9 @@ def _create(new: Deployment, request: Json, *, asks: bool) -> int:
         if not plan.get("databases"):  # a failed restore has left it empty
             return new.start({**request, "base": plan["base"]})
         wanted = {"members": [{"app": new.app, "request": {**request, "base": plan["base"]}}]}
-        accepted = set_watch.send(new.console, wanted, older_restore.is_rejected)
+        accepted = set_watch.send(new.console, wanted)
         new.screen.line(f"Creating {new.app}. After an interruption, the same command continues.")
-    if accepted is None or older_restore.is_abandoned(state := _at_restore(new, accepted)):
-        return older_restore.conduct(new, request)
-    return _followed(new, state)
+    return _followed(new, _at_restore(new, accepted))
 
 
 def _at_restore(new: Deployment, accepted: Json) -> Json:

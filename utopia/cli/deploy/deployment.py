@@ -12,7 +12,6 @@ from utopia.base.errors import DeclinedError, Exit, UtopiaError
 from utopia.cli.deploy import missing_keys
 from utopia.cli.deploy.busy import ASK_SECONDS, waited
 from utopia.cli.deploy.follower import Follower
-from utopia.cli.older import databases as older_databases
 from utopia.cli.sets import watch as set_watch
 from utopia.client.console import answers, saved_rules
 from utopia.client.console.client import AwayError, Console, app_path
@@ -45,7 +44,6 @@ class Deployment:
     keys: Sequence[missing_keys.Missing] = ()
     repeats: bool = False
     paused: int = field(default=0, init=False)  # the release whose canary waits
-    sends_sets: bool = field(default=True, init=False)  # until the console proves too old
     turn: Turn | None = field(default=None, init=False)
     _deadline: float = field(default=0.0, init=False)  # of `wait`
     _shown: list[str] = field(default_factory=list, init=False)
@@ -66,8 +64,6 @@ class Deployment:
             yield
             return
         self.turn = turn = Turn(self.console, self.app, do)
-        if not turn.is_held:
-            self.screen.warn("this console is too old to keep waiting deployments in their order")
         try:
             yield
         finally:
@@ -92,7 +88,7 @@ class Deployment:
             if not self._may_wait():
                 raise waited(f"this one is still behind {text}")
             self._show_once([f"Waiting behind {text}."])
-            if len(ahead) == behind:  # an older console answers at once
+            if len(ahead) == behind:  # the console may answer at once
                 time.sleep(max(0.0, asked + ASK_SECONDS - time.monotonic()))
             behind = len(ahead)
 
@@ -143,12 +139,7 @@ class Deployment:
                     confirm_loss(self.screen, [plan], yes=self.yes)
                     self._generate_keys()
                     pinned = {**request, "image": plan["image"]}  # a tag may move until its turn
-                    if self.sends_sets and (watch := set_watch.submit([(self, pinned, plan)])):
-                        return watch.alone(self, plan, detach=self.detach)
-                    self.sends_sets, due = False, plan["databases"][0]
-                    if status := older_databases.provide(self.of_database(due["app"]), due, self.app, self.wait):
-                        return status
-                    continue
+                    return set_watch.submit([(self, pinned, plan)]).alone(self, plan, detach=self.detach)
                 try:
                     agreed = self._agreed(request, plan, question, agree)
                     self._generate_keys()
@@ -211,7 +202,7 @@ class Deployment:
 
     def followed(self, started: Json) -> int:
         """Follow the deployment in an answer of `started`, and return its exit status."""
-        job_id = started.get("id", "")  # a console of 0.4.0 sends none
+        job_id = started.get("id", "")
         if started.get("stops"):
             return self.follow(int(started["running"]["release"]), stops=True, job_id=job_id)
         release = int(started["release"])

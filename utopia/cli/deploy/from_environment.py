@@ -28,7 +28,7 @@ def image(screen: Screen, origin: str, console: Console, about: Json, app: str) 
     if source.environment.url == console.environment.url:
         raise UsageError(f"--from {origin} is the environment that you deploy to", "choose the target with -e")
     try:
-        there, state = source.get("/v1/about"), source.get(app_path(app))
+        there, state = source.about(), source.get(app_path(app))
         releases = source.get(app_path(app, "releases"))["releases"]
     except UtopiaError as error:
         error.what = f"--from {origin}: {error.what}"

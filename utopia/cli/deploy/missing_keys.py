@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import base64
 from collections.abc import Collection
 from dataclasses import dataclass
-from secrets import token_hex
 
 from utopia.base.errors import Exit, UtopiaError
 from utopia.client.console.client import Console, app_path
@@ -18,14 +16,13 @@ from utopia.model.target import PROJECT_HEADER
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Missing:
-    """One value that `app` needs. `by_console`: the console can draw it, unlike those before 0.6.0."""
+    """One value that `app` needs."""
 
     console: Console
     app: str
     key: Key
     environment: str
     for_previews: bool
-    by_console: bool
 
     def holders(self) -> list[tuple[str, str]]:
         """Return the places that have a value now."""
@@ -37,16 +34,9 @@ class Missing:
 
     def create(self) -> bool:
         """Set a random value in all places. Return False if another client was faster."""
-        if self.by_console:
-            places = [f"{app.partition('/')[2]}/{name}" for app, name in self.key]
-            wanted = {"places": places, "previews": self.for_previews}
-            return bool(self.console.post(app_path(self.app, "secrets", "generate"), wanted)["generated"])
-        if self.holders():  # the build may have taken minutes
-            return False
-        value = base64.b64encode(token_hex(32).encode()).decode()
-        for app, name in self.key:
-            self.console.request("PATCH", self._path(app), {"set": {name: value}})
-        return True
+        places = [f"{app.partition('/')[2]}/{name}" for app, name in self.key]
+        wanted = {"places": places, "previews": self.for_previews}
+        return bool(self.console.post(app_path(self.app, "secrets", "generate"), wanted)["generated"])
 
     def _path(self, app: str) -> str:
         return app_path(app, "secrets", "previews") if self.for_previews else app_path(app, "secrets")
@@ -56,7 +46,7 @@ def find(screen: Screen, console: Console, text: str, path: str, *, for_previews
     """Return what a deployment of the file generates. Nothing is changed."""
     if generated_secrets.LABEL not in text:
         return []
-    about = console.get("/v1/about")
+    about = console.about()
     try:
         app = definition.read(text, path, previews.ENVIRONMENT if for_previews else about["environment"])
     except definition.DefinitionError:
@@ -70,7 +60,6 @@ def find(screen: Screen, console: Console, text: str, path: str, *, for_previews
             key=key,
             environment=about["environment"],
             for_previews=for_previews,
-            by_console=bool(about.get("generates_secrets")),
         )
         if not (holders := missing.holders()):
             found.append(missing)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import re
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -13,7 +12,7 @@ from utopia.cli.deploy import files as deploy_files
 from utopia.cli.deploy import from_environment
 from utopia.cli.deploy import image as deploy_image
 from utopia.cli.shared import context
-from utopia.client.console.client import Console, app_path
+from utopia.client.console.client import Console, app_path, release_of
 from utopia.client.console.environments import Environment
 from utopia.client.screen.output import Screen
 from utopia.model import variables
@@ -34,7 +33,7 @@ def deploy(
     `expected`: the secrets that count as set.
     """
     text = context.text(args) if text is None else text
-    about = console.get("/v1/about")
+    about = console.about()
     app = context.checked(args, screen, text, about["environment"])
     context.check_app(args, args.file, app.id)
     if is_built_here(app, deploy_image.folder_of(args)):
@@ -70,9 +69,8 @@ def completed(
 
 def _check_console(app: Application, about: dict[str, Any]) -> None:
     """Refuse what an older console would report as a misspelled setting, and only after the build."""
-    version = tuple(map(int, re.findall(r"[0-9]+", str(about.get("version")))))
+    version = release_of(about)
     used = [f"`{'.'.join(path)}`" for path, each, value in walk(app) if each.since > version and value != each.default]
-    used += ["folders in `files`"] if trees.images(app) and version < (0, 6) else []
     if used and version:
         what = f"{about['environment']} runs release {about['version']}, which lacks {', '.join(used)}"
         steps = ["ask an operator to upgrade the environment, or remove that from the file"]
@@ -111,8 +109,6 @@ def _must_build(
 
 def check_owner(console: Console, app: Application, about: dict[str, Any]) -> None:
     """Refuse a taken name or default host name before the build, which takes long. The plan checks both again."""
-    if not about.get("projects"):
-        return
     holder = console.get(app_path(app.id, "project"))
     if not holder["application"]:
         _check_host_name(console, app, about["domain"])

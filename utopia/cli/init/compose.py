@@ -108,7 +108,7 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
     drafts = converted()
     _refuse_present(folder, (_file_name(each, alone=len(drafts) == 1) for each in drafts))
     named = _named(args, screen, saved, drafts)
-    is_original, is_bamboo, corrects_redirects = original_marathon.originals(screen, saved)
+    is_original, is_bamboo = platform = original_marathon.originals(screen, saved)
     converted = partial(converted, named.project if named.prefixed else "", original=is_original, bamboo=is_bamboo)
     drafts = converted()
     if tried := _tried(args, screen, saved, drafts):
@@ -116,7 +116,7 @@ def convert(args: argparse.Namespace, screen: Screen, found: Project, saved: Env
         findings.add_notes(drafts, tried)
     for draft in () if named.prefixed else drafts:
         draft.settings.setdefault("labels", {})[projects.MARK] = named.project
-    for draft in drafts if corrects_redirects else ():
+    for draft in drafts if platform.corrects_redirects else ():
         redirects.of_service(draft)
     for draft in drafts if is_original else ():
         original_marathon.fit_service(draft)
@@ -253,8 +253,6 @@ def _named(args: argparse.Namespace, screen: Screen, saved: Environment, drafts:
         screen.warn(f"cannot check whether these names are free: {deployed.problem}")
     if warning:
         screen.warn(warning)
-    if prefixed and deployed.is_old:
-        screen.warn(f"{saved.name} refuses the setting `project` until an operator upgrades it")
     own = [projects.member(project if prefixed else "", each.name) for each in drafts]
     return memory.Converted(
         folder=str(first.folder), origin=lasting, project=project, prefixed=prefixed, names=own, fingerprint=fingerprint

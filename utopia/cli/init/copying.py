@@ -14,17 +14,14 @@ from utopia.model.definition import projects, storing
 def text(args: argparse.Namespace, screen: Screen) -> str:
     """Return the file of a running application."""
     console = context.console(args)
-    document = console.get(app_path(args.source))
-    if stored := document.get("application"):
-        settings = definition.settings_of(storing.load(stored))
-        settings.pop("routes", None)  # a host name leads to one application
-        if names := document.get("stored"):  # each setting has one source
-            settings["config"] = {name: value for name, value in settings["config"].items() if name not in names}
-            screen.remark(f"Left out, because `utopia config` has them: {', '.join(names)}")
-    else:  # a console of 0.2.0
-        settings = definition.from_marathon(document["definition"])
+    registry, document = console.about()["registry"], console.get(app_path(args.source))
+    settings = definition.settings_of(storing.load(document["application"]))
+    settings.pop("routes", None)  # a host name leads to one application
+    if names := document.get("stored"):  # each setting has one source
+        settings["config"] = {name: value for name, value in settings["config"].items() if name not in names}
+        screen.remark(f"Left out, because `utopia config` has them: {', '.join(names)}")
     host, _, path = settings.get("image", "").partition("/")
-    if path and (registry := console.get("/v1/about")["registry"]) and host == registry["pull"]:
+    if path and registry and host == registry["pull"]:
         settings["image"] = f"{registry['push']}/{path}"  # the other name may resolve only on the platform
     if args.command:
         settings["command"] = args.command

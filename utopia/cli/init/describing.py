@@ -42,7 +42,7 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
     _checked(args, databases.with_named(given, args.database))
     files, reserved = _env_files(args)
     passed = {name: value for each in files.values() for name, value in each.items()}
-    is_original, is_bamboo, corrects_redirects = original_marathon.originals(screen, saved)
+    is_original, is_bamboo = platform = original_marathon.originals(screen, saved)
     if is_original and args.database:
         raise UsageError("the original Marathon has no `databases`", "leave out --database")
     if draft:
@@ -69,7 +69,7 @@ def outcome(args: argparse.Namespace, screen: Screen, folder: Path, saved: Envir
         lacks_tables=bool(needs.afterwards),
     )
     settings, notes = original_marathon.fit_container(found.settings) if is_original else (found.settings, [])
-    of_edge = [redirects.FACT] if corrects_redirects and redirects.keep_on_https(settings) else []
+    of_edge = [redirects.FACT] if platform.corrects_redirects and redirects.keep_on_https(settings) else []
     facts = [*found.facts, *needs.facts, *of_edge, *attempt.facts, ("team", f"{team} ({reason})")]
     shown = [(key, text) for key, text in facts if key.partition(".")[0] in settings or key not in _MAY_BE_DROPPED]
     notes = [

@@ -48,7 +48,7 @@ class Runs:
         needed = insists or offered == DATA
         # Input would cost a job its retries, so it gets only what is certainly meant for it.
         if needed or (offered and not detach and "command" in wanted):
-            if sys.platform != "win32" and self._console.get("/v1/about").get("run_input"):
+            if sys.platform != "win32" and self._console.about().get("run_input"):
                 status = self._with_input(wanted, exec_messages.term() if offered == TERMINAL else "", needed=needed)
                 if status is not None:
                     return status
@@ -258,8 +258,8 @@ def _no_input() -> UtopiaError:
     return UtopiaError(
         "this environment gives no input to runs; nothing was started",
         Exit.NO_PERMISSION,
-        cause="`utopia exec` is switched off, or the platform is older than 0.4.0",
-        next_steps=["an operator can allow both in cluster.yaml: `settings: {mesos-agent: {exec: true}}`", other],
+        cause="`utopia exec` is switched off",
+        next_steps=["an operator can allow it in cluster.yaml: `settings: {mesos-agent: {exec: true}}`", other],
     )
 
 

@@ -45,7 +45,7 @@ class Checked:
         files = reading.files(args) if args.all else [args]
         self._args, self._screen, self._errors = args, screen, reading.Errors(screen, alone=not args.all)
         self.console = context.console(args)
-        self._about = self.console.get("/v1/about")
+        self._about = self.console.about()
         self.members = self._read(files)
         self.keys = self._keys()
         self.secrets = {} if self._preview else self._secrets()

@@ -19,7 +19,7 @@ from utopia.model import definition
 def remove(args: argparse.Namespace, screen: Screen) -> int:
     """Remove the members that exist. Raise UtopiaError at the first failure."""
     files, console, errors = reading.files(args), context.console(args), reading.Errors(screen)
-    about, members, steps = console.get("/v1/about"), {}, []
+    about, members, steps = console.about(), {}, []
     for own in files:
         with errors.of(own.file):
             member = _member(own, about["environment"])

@@ -74,7 +74,7 @@ def for_one(
     try:
         if not secrets.read(definition.identity(text, args.file)):
             return []
-        about = console.get("/v1/about")
+        about = console.about()
         environment = about["environment"]
         app = definition.read(text, args.file, environment)
     except definition.DefinitionError:

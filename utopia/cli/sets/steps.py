@@ -8,7 +8,6 @@ from typing import Any
 
 from utopia.base.errors import Exit, UtopiaError
 from utopia.cli.deploy.deployment import Deployment
-from utopia.cli.older.sets import Conductor
 from utopia.cli.sets import watch as set_watch
 from utopia.cli.sets.reading import Member
 from utopia.client.console.client import app_path
@@ -44,7 +43,7 @@ def check_free(deployment: Deployment, plan: Json) -> None:
 def run(screen: Screen, steps: Sequence[Step]) -> int:
     """Send the steps and show them until one fails. Raise UtopiaError with its status, or for a later problem."""
     wanted = [(step.deployment, step.request, step.plan) for step in steps]
-    watch = set_watch.submit(wanted) or Conductor(wanted)
+    watch = set_watch.submit(wanted)
     results: dict[str, str] = {}
     for number, step in enumerate(steps, 1):
         app, do = step.deployment.app, step.request["do"]
@@ -67,7 +66,7 @@ def run(screen: Screen, steps: Sequence[Step]) -> int:
     return Exit.OK
 
 
-def _status(screen: Screen, step: Step, watch: set_watch.Watch | Conductor) -> int:
+def _status(screen: Screen, step: Step, watch: set_watch.Watch) -> int:
     with screen.about(step.member.path, step.deployment.app):
         try:
             status = watch.show(step.deployment, step.plan)
@@ -107,7 +106,5 @@ def _state(deployment: Deployment) -> Json:
         return {"state": "unknown"}
     facts = [f"release {found['release']}" if found["release"] else "no release", f"{reports.healthy(found)} healthy"]
     facts += ["deploying" if found["deploying"] else "", found["problem"]]
-    # No deployment repairs a past run. A console of 0.4.0 does not say whether that is the only problem.
-    is_job = found.get("only_jobs_failed", found.get("failed_jobs") and found["healthy"] >= found["instances"])
-    problem = "" if is_job else found["problem"]
+    problem = "" if found.get("only_jobs_failed") else found["problem"]  # no deployment repairs a past run
     return {"release": found["release"], "problem": problem, "state": ", ".join(filter(None, facts))}

@@ -10,9 +10,8 @@ from typing import Any, Protocol
 from utopia.base.errors import Exit, UtopiaError
 from utopia.cli.database import creation
 from utopia.cli.deploy.busy import ASK_SECONDS
-from utopia.client.console import answers
 from utopia.client.console.client import AwayError, Console, LostError, error_of
-from utopia.client.console.following import LOST, PATIENCE, follow
+from utopia.client.console.following import LOST, follow
 from utopia.client.console.turn import Turn
 from utopia.client.screen import layout
 from utopia.client.screen.output import Screen
@@ -38,11 +37,8 @@ class _Deployment(Protocol):
     def unchanged(self, plan: Json) -> int: ...
 
 
-def submit(steps: Sequence[tuple[_Deployment, Json, Json]]) -> Watch | None:
-    """Build the missing images of databases, and send the requests. Each step has its request and its plan.
-
-    Return None if the console is too old for sets.
-    """
+def submit(steps: Sequence[tuple[_Deployment, Json, Json]]) -> Watch:
+    """Build the missing images of databases, and send the requests. Each step has its request and its plan."""
     first = steps[0][0]
     due = [each for _, _, plan in steps for each in plan.get("databases", ())]
     wanted = {
@@ -54,9 +50,7 @@ def submit(steps: Sequence[tuple[_Deployment, Json, Json]]) -> Watch | None:
         "wait": first.wait,
         "verdict": first.wants_verdict,
     }
-    if (accepted := send(first.console, wanted)) is None:
-        first.screen.warn("this console is too old to conduct several releases; stay connected until the end")
-        return None
+    accepted = send(first.console, wanted)
     for own, _, _ in steps:
         if own.turn:
             own.turn.hand_over()
@@ -67,10 +61,8 @@ def submit(steps: Sequence[tuple[_Deployment, Json, Json]]) -> Watch | None:
     return Watch(first.screen, first.console, accepted)
 
 
-def send(
-    console: Console, wanted: Json, is_too_old: Callable[[UtopiaError], bool] = answers.is_unknown_route
-) -> Json | None:
-    """Return the accepted set, or None if the console is too old. Its id makes it safe to repeat the request."""
+def send(console: Console, wanted: Json) -> Json:
+    """Return the accepted set. Its id makes it safe to repeat the request."""
     path, reason = f"/v1/sets/{os.urandom(8).hex()}", "the connection was closed"
     for attempt in range(_ATTEMPTS):
         time.sleep(attempt * ASK_SECONDS)
@@ -82,9 +74,7 @@ def send(
         except LostError as error:
             reason = str(error)
         except UtopiaError as error:
-            if is_too_old(error) and not attempt:
-                return None
-            if error.status != Exit.UNREACHABLE and not is_too_old(error):
+            if error.status != Exit.UNREACHABLE:
                 raise
             reason = error.lines[0] if isinstance(error, AwayError) else error.what.partition(";")[0]
     steps = ["utopia status --all    shows whether it has started", "or run the same command again"]
@@ -184,17 +174,11 @@ class Watch:
 
     def wait_for(self, condition: Callable[[], bool]) -> None:
         """Read states until the condition holds, or the set has ended."""
-        deadline = time.monotonic() + PATIENCE
         while not (self.state["end"] or condition()):
-            try:
-                for document in follow(self._console, f"/v1/sets/{self.state['id']}", dict, patient=True):
-                    self._note(document)
-                    if self.state["end"] or condition():
-                        return
-            except UtopiaError as error:  # during an upgrade, an older console may answer
-                if not answers.is_unknown_route(error) or time.monotonic() > deadline:
-                    raise
-                time.sleep(ASK_SECONDS)
+            for document in follow(self._console, f"/v1/sets/{self.state['id']}", dict, patient=True):
+                self._note(document)
+                if self.state["end"] or condition():
+                    return
 
     def _note(self, document: Json) -> None:
         if document is LOST:

@@ -1,15 +1,10 @@
-"""Recognise refusals by their two statuses, which consoles of all releases send. Messages are only for people."""
+"""Recognise refusals by their two statuses. Messages are only for people."""
 
 from __future__ import annotations
 
 from http import HTTPStatus
 
 from utopia.base.errors import Exit, UtopiaError
-
-
-def is_unknown_route(error: UtopiaError) -> bool:
-    """Return whether the console is too old for the request."""
-    return error.status == Exit.USAGE and error.http in (HTTPStatus.NOT_FOUND, HTTPStatus.METHOD_NOT_ALLOWED)
 
 
 def is_missing(error: UtopiaError) -> bool:

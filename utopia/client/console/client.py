@@ -29,6 +29,9 @@ _BUSY_SECONDS = 15.0  # more, to connect and for an answer, if this console has 
 _DATA_SECONDS = 50  # for requests about `data`, which wait for hosts that may be busy
 _PLAN_SECONDS = 25  # a plan asks hosts which files it would delete
 SILENCE_SECONDS = 12.0  # in a stream, which has a heartbeat every 5 s
+_ABOUT = "/v1/about"
+_OLDEST = (0, 6)  # the oldest release whose console this program can use
+_UNKNOWN = (http.client.BAD_REQUEST, http.client.NOT_FOUND, http.client.METHOD_NOT_ALLOWED)  # a key, or a route
 
 
 class AwayError(UtopiaError):
@@ -95,6 +98,13 @@ class Console:
     def get(self, path: str, query: Mapping[str, object] | None = None) -> Json:
         """Return the answer to a GET request. Raise UtopiaError."""
         return self.request("GET", _with(path, query))
+
+    def about(self) -> Json:
+        """Return the console's description. Raise UtopiaError, also if its release is too old for this program."""
+        about = self.get(_ABOUT)
+        if error := _too_old(about):
+            raise error
+        return about
 
     def post(self, path: str, body: Json) -> Json:
         """Return the answer to a POST request. Raise UtopiaError."""
@@ -196,7 +206,7 @@ class Console:
                 self._check_alive(connection.began + AWAY_SECONDS - time.monotonic())
             _limit(connection, seconds)
             response = connection.getresponse()
-        if self.environment.token and path != "/v1/about":  # that one needs no login, so it has no warning
+        if self.environment.token and path != _ABOUT:  # that one needs no login, so it has no warning
             ending.hear(self.environment.url, response.getheader(ending.HEADER, ""))
         return response
 
@@ -223,7 +233,28 @@ class Console:
         is_refused = (error.http, error.status) == (http.client.UNAUTHORIZED, Exit.NO_PERMISSION)
         if is_refused and not path.startswith("/v1/login"):  # there, the password is wrong
             raise refused_token(error, self.environment)
+        if error.status == Exit.USAGE and error.http in _UNKNOWN and path != _ABOUT:
+            with suppress(UtopiaError):  # then the first error stands
+                error = _too_old(self.get(_ABOUT)) or error
         raise error
+
+
+def release_of(about: Json) -> tuple[int, ...]:
+    """Return the numbers of the release in a console's description. Without a release, there are none."""
+    return tuple(map(int, re.findall(r"[0-9]+", str(about.get("version")))))
+
+
+def _too_old(about: Json) -> UtopiaError | None:
+    if not () < release_of(about) < _OLDEST:
+        return None
+    return UtopiaError(
+        f"{about['environment']} runs release {about['version']}, which is too old for this `utopia`",
+        Exit.INVALID,
+        next_steps=[
+            f"install the one that fits: pip install {about['wheel']}",
+            "or ask an operator to upgrade the environment",
+        ],
+    )
 
 
 def error_of(document: Json, reason: str = "") -> UtopiaError:

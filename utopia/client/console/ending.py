@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 
-HEADER = "Utopia-Warning"  # earlier consoles send none, and earlier clients ignore it
+HEADER = "Utopia-Warning"
 TOKEN_SECONDS = 30 * 86400  # before the end of a CI token
 _heard: dict[str, str] = {}  # by the console's URL
 

@@ -8,7 +8,6 @@ import threading
 from contextlib import suppress
 
 from utopia.base.errors import UtopiaError
-from utopia.client.console import answers
 from utopia.client.console.client import Console, app_path
 
 _RENEW_SECONDS = 8.0  # a place lasts for 30 s
@@ -16,7 +15,7 @@ _WAIT_SECONDS = 5  # for one answer
 
 
 class Turn:
-    """A place, from now until `leave`. `is_held` is False at once if the console is older than 0.4.0."""
+    """A place, from now until `leave`."""
 
     def __init__(self, console: Console, app: str, do: str) -> None:
         self._console, self._do = console, do
@@ -26,8 +25,7 @@ class Turn:
         self._renewing = threading.Thread(target=self._renew, daemon=True)
         self.is_held = True
         self.ahead()
-        if self.is_held:
-            self._renewing.start()
+        self._renewing.start()
 
     def ahead(self, behind: int = 0, seconds: float = 0.0) -> list[str]:
         """Return the people whose turn comes first. Raise UtopiaError.
@@ -35,13 +33,7 @@ class Turn:
         While their number is `behind`, the console may delay its answer for up to `seconds`.
         """
         query = f"?behind={behind}&wait={math.ceil(min(seconds, _WAIT_SECONDS))}" if behind and seconds > 0 else ""
-        try:
-            return list(self._console.post(self._path + query, {"do": self._do})["ahead"]) if self.is_held else []
-        except UtopiaError as error:
-            if not answers.is_unknown_route(error):
-                raise
-            self.is_held = False
-            return []
+        return list(self._console.post(self._path + query, {"do": self._do})["ahead"]) if self.is_held else []
 
     def leave(self) -> None:
         """Let the next client go on."""

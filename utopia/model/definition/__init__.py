@@ -20,7 +20,7 @@ from utopia.model.definition.application import (
 from utopia.model.definition.finding import DefinitionError, Finding
 from utopia.model.definition.marathon import host_names, internal_name, marathon, upgrade_strategy
 from utopia.model.definition.reading import check, environment_names, identity, read, warnings
-from utopia.model.definition.writing import from_marathon, settings_of
+from utopia.model.definition.writing import settings_of
 from utopia.model.definition.writing import text as file_text
 
 __all__ = [
@@ -40,7 +40,6 @@ __all__ = [
     "check",
     "environment_names",
     "file_text",
-    "from_marathon",
     "host_names",
     "identity",
     "internal_name",

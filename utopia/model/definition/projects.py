@@ -1,6 +1,6 @@
 """Give the applications of a project their names in the team, and mark them as its own. Pure.
 
-The mark is an ordinary label. So tools and consoles of 0.4.0 accept and keep it, and a database inherits it.
+The mark is an ordinary label. So a database inherits it.
 """
 
 from __future__ import annotations

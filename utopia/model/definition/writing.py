@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import asdict
 from typing import Any
 
 import yaml
 
 from utopia.model.definition import databases, storing
-from utopia.model.definition.application import Access, Application, Build, Database, File, Health, Process, Update
+from utopia.model.definition.application import Access, Application, Build, Database, File, Process
 from utopia.model.definition.declaring import Group, Setting, declared, kind_of
-from utopia.model.definition.labels import BACKUP, SETUP
 from utopia.model.definition.settings import secrets
-from utopia.model.definition.values import MAIN_PORT
 
 Json = Mapping[str, Any]
 
-_DEFAULTS, _HEALTH, _UPDATE = Application("", ""), Health(), Update()
-_OF_PLATFORM = ("PORT", "BAMBOO_TCP_PORT", BACKUP, SETUP)  # variables that follow from other settings
 # A new setting needs no entry, and comes last.
 _ORDER = """name team owner image build command entrypoint user workdir hostname stop_signal port ports health
     docker_check cpu memory disk instances autoscale place update data files backup routes edge tcp private uses
@@ -116,74 +112,3 @@ def _of_route(app: Application, route: str) -> Any:
 def _of_build(build: Build) -> dict[str, Any]:
     sources = {name: _given(asdict(each)) for name, each in build.secrets.items()}
     return _settings(build, context=build.context, secrets=sources)
-
-
-def from_marathon(document: Json, routes: Sequence[str] = ()) -> dict[str, Any]:
-    """Return the settings of an application that `marathon` has defined. Settings with their default are left out."""
-    _, team, name = document["id"].split("/")
-    container, env = document["container"], document.get("env", {})
-    ports = {each["name"]: each["containerPort"] for each in container.get("portMappings", ())}
-    port = ports.pop(MAIN_PORT, None)
-    parameters = container["docker"].get("parameters", ())
-    hosts = [each["value"].partition(":")[0] for each in parameters if each["key"] == "add-host"]
-    data = next((each["containerPath"] for each in container.get("volumes", ())), "")
-    labels = document.get("labels", {})
-    return {
-        "name": name,
-        "team": team,
-        "owner": labels.get("UTOPIA_OWNER"),
-        "image": container["docker"]["image"],
-        "command": document.get("cmd") or document.get("args"),
-        "port": port,
-        "ports": ports,
-        "health": _health(document.get("healthChecks") or (), port),
-        "cpu": _unless(_DEFAULTS.cpu, document["cpus"]),
-        "memory": _unless(_DEFAULTS.memory, int(document["mem"])),
-        "disk": _unless(_DEFAULTS.disk, int(document.get("disk", 0))),
-        "instances": _unless(_DEFAULTS.instances, document["instances"]),
-        "place": _place(document.get("constraints") or (), data),
-        "update": {} if data else _update(document),
-        "data": data,
-        "routes": list(routes),
-        "tcp": int(env["BAMBOO_TCP_PORT"]) if "BAMBOO_TCP_PORT" in env else None,
-        "uses": ["/".join(reversed(host.split("."))).removeprefix(f"{team}/") for host in dict.fromkeys(hosts)],
-        "config": {key: value for key, value in env.items() if key not in _OF_PLATFORM},
-        "labels": {key: value for key, value in labels.items() if not key.startswith("UTOPIA_")},
-    }
-
-
-def _unless(default: Any, value: Any) -> Any:
-    return None if value == default else value
-
-
-def _health(checks: Sequence[Json], port: int | None) -> Any:
-    """Return the short form if it says everything."""
-    if not checks:
-        return None
-    check = checks[0]
-    found = {"path": check.get("path"), "command": check.get("command", {}).get("value")}
-    found["every"] = _seconds(_HEALTH.every, check["intervalSeconds"])
-    found["failures"] = _unless(_HEALTH.failures, check["maxConsecutiveFailures"])
-    found["start"] = _seconds(_HEALTH.start, check["gracePeriodSeconds"])
-    settings = {name: value for name, value in found.items() if value}
-    if not settings and port is None:
-        return {"tcp": True}
-    return settings["path"] if list(settings) == ["path"] else settings
-
-
-def _seconds(default: int, value: int) -> str | None:
-    return None if value == default else f"{value}s"
-
-
-def _place(constraints: Sequence[Sequence[str]], data: str) -> dict[str, Any]:
-    names = [("host" if name == "hostname" else name, *rest) for name, *rest in constraints]
-    apart = next((name for name, operator, *_ in names if operator == "UNIQUE"), "")
-    only = {name: rest[0] for name, operator, *rest in names if operator == "IS" and not (data and name == "host")}
-    return ({"apart": apart} if apart else {}) | ({"only": only} if only else {})
-
-
-def _update(document: Json) -> dict[str, Any]:
-    shares, stop = document["upgradeStrategy"], document.get("taskKillGracePeriodSeconds", _UPDATE.stop)
-    extra = int(shares["maximumOverCapacity"] * max(document["instances"], 1) + 0.001)
-    found = {} if extra == _UPDATE.extra else {"extra": extra}
-    return found | ({} if stop == _UPDATE.stop else {"stop": f"{stop}s"})

@@ -11,7 +11,7 @@ def test_reasons_are_listed_once_with_their_releases():
         {"release": 1, "no_rollback": "it was never started", "verdict": None},
     ]
     assert releases._remarks(rows) == ["", "release 3 failed: it crashed", "no rollback to 2, 1: it was never started"]
-    assert releases._remarks([{"release": 1}]) == []  # from a console of 0.2.0
+    assert releases._remarks([{"release": 1}]) == []
 
 
 def test_the_current_release_and_rollbacks_are_marked():

@@ -44,13 +44,6 @@ def test_it_only_pauses_after_an_answer_without_news(unchanged, console, monkeyp
     assert pauses == [1] * unchanged
 
 
-def test_an_older_console_has_no_order(console, capsys):
-    unknown = {"http": 404, "error": {"status": 2, "what": "this console does not know POST /v1/apps/..."}}
-    console.script = [{f"POST {APP}/turns/TICKET": unknown}, PLAN, BUSY, PLAN, STARTED, END]
-    assert cli.main(["scale", "2", "-a", "shop/cart", "--wait", "5m"]) == 0
-    assert "too old" in capsys.readouterr().err
-
-
 def test_without_the_option_a_refusal_is_final(console):
     console.script = [PLAN, BUSY]
     assert cli.main(["scale", "2", "-a", "shop/cart"]) == 15

@@ -32,6 +32,11 @@ def folder(tmp_path, monkeypatch, settings, engine, prod):
     script(monkeypatch, STORE)
 
 
+def free(*services):
+    names = [*services, *(f"cart-{each}" for each in services)]
+    return [{f"GET /v1/apps/shop/{name}/project": {"project": "", "application": None}} for name in names]
+
+
 def accepted(file="utopia.yaml"):
     platform, written = Planning(scheduler="marathon"), yaml.safe_load(Path(file).read_text())
     del platform.answers["/api/problems"]
@@ -70,7 +75,7 @@ def test_other_consoles_get_all_settings(console, about):
 def test_compose_services_that_need_a_decision_stay_drafts(console, capsys):
     Path("compose.yaml").write_text(COMPOSE)
     Path("a.conf").write_text("size 1\n")
-    console.script = [MARATHON, {"GET /v1/apps": {"apps": []}}, MARATHON]
+    console.script = [*free("cart", "db", "migrate"), MARATHON]
     assert main(["init", "--team", "shop", "--json", "--no-trial"]) == Exit.INVALID
     notes = {each["file"]: each["notes"] for each in json.loads(capsys.readouterr().out)["files"]}
     assert {file: [each["key"] for each in found if "Marathon" in each["reason"]] for file, found in notes.items()} == {
@@ -95,14 +100,12 @@ def test_our_scheduler_with_bamboo_gets_no_edge(monkeypatch, console):
 
 
 @pytest.mark.parametrize("is_compose", [False, True])
-@pytest.mark.parametrize(
-    ("about", "is_set"), [({"version": "0.6.0"}, True), ({"version": "0.5.0"}, False), ({"ingress": "bamboo"}, False)]
-)
+@pytest.mark.parametrize(("about", "is_set"), [({"version": "0.6.0"}, True), ({"ingress": "bamboo"}, False)])
 def test_redirects_are_corrected_only_where_a_deployment_accepts_that(monkeypatch, console, about, is_set, is_compose):
     script(monkeypatch, WEB)
     console.script = [{"GET /v1/about": about}]
     if is_compose:
         Path("compose.yaml").write_text("services: {cart: {image: example/cart:1, ports: ['8080:8080']}}")
-        console.script += [{"GET /v1/apps": {"apps": []}}, {"GET /v1/about": about}]
+        console.script[:0] = free("cart")
     assert main(["init", "--team", "shop", "--no-trial", "--no-pull"] if is_compose else INIT) == Exit.OK
     assert yaml.safe_load(Path("utopia.yaml").read_text()).get("edge", {}).get("https_redirects", False) == is_set

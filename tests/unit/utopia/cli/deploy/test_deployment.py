@@ -33,6 +33,8 @@ def run(settings, tmp_path, monkeypatch):
         def answer(_, method, path, *_rest, **_more):
             if path.endswith("/plan"):
                 return {**PLAN["POST /v1/apps/shop/cart/plan"], "image": "cart:1", "production": False, **plan}
+            if path.endswith("/project"):
+                return {"project": "", "application": None}
             if method == "GET" or path.startswith("/v1/previews/"):
                 return {"environment": "prod", "domain": "example.com", "exists": True, "secrets": []}
             raise StartedError

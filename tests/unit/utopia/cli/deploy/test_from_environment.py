@@ -14,6 +14,7 @@ DIGEST = f"sha256:{7:064}"
 NAMES = {"app": "shop/cart", "environment": "prod", "title": "release 1", "running": None, "image": ""}
 FITS = {"fits": True, "text": "", "lines": []}
 PLAN = {"POST /v1/apps/shop/cart/plan": {**NAMES, "changed": False, "changes": [], "capacity": FITS}}
+FREE = {"GET /v1/apps/shop/cart/project": {"project": "", "application": None}}
 LIVE = {"release": 4, "deploying": False, "problem": "", "failure": "", "image": f"pull.staging/shop/cart:v4@{DIGEST}"}
 
 
@@ -45,7 +46,7 @@ def utopia(console, prod, certificate, engine, copies, tmp_path, monkeypatch):
     def run(command, *answers, result="live", **state):
         releases = {"GET /v1/apps/shop/cart/releases": {"releases": [{"release": 4, "result": result}]}}
         staging.script = [about("staging"), {"GET /v1/apps/shop/cart": LIVE | state}, releases]
-        console.script = [about("prod"), *answers]
+        console.script = [about("prod"), *[FREE] * ("--all" not in command), *answers]
         return cli.main([*command.split(), "-e", "prod", "--from", "staging"])
 
     yield run

@@ -7,7 +7,9 @@ import pytest
 from utopia import cli
 from utopia.base.errors import Exit
 
-ABOUT = {"GET /v1/about": {"environment": "prod", "registry": {"push": "push.test", "pull": "pull.test"}}}
+REGISTRY = {"push": "push.test", "pull": "pull.test"}
+ABOUT = {"GET /v1/about": {"environment": "prod", "domain": "prod.test", "registry": REGISTRY}}
+FREE = {"GET /v1/apps/shop/cart/project": {"project": "", "application": None}}
 PATH = "POST /v1/apps/shop/cart/plan"
 NAMES = {"app": "shop/cart", "environment": "prod", "title": "release 1", "running": None}
 PLAN = {PATH: {**NAMES, "changed": False, "changes": [], "capacity": {"fits": True, "text": "", "lines": []}}}
@@ -24,7 +26,8 @@ def utopia(console, prod, tmp_path, monkeypatch):
 
     def run(command, *answers, settings=""):
         Path("web.yaml").write_text(f"name: cart\nteam: shop\n{settings}")
-        console.script = [ABOUT, *answers]
+        is_built = settings in ("", "image: shop/cart") or settings.startswith(("build:", "secrets:"))
+        console.script = [ABOUT, *[FREE] * is_built, *answers]
         return cli.main([*command.split(), "-f", "web.yaml"])
 
     return run
@@ -97,11 +100,13 @@ def test_missing_secrets_are_reported_before_the_build(utopia, engine, capsys):
 
 
 def test_an_older_console_is_named_before_anything_is_built(utopia, console, capsys):
-    old = {"GET /v1/about": ABOUT["GET /v1/about"] | {"version": "0.4.0"}}
+    old = {"GET /v1/about": ABOUT["GET /v1/about"] | {"version": "0.5.0", "wheel": "https://console/utopia.whl"}}
     Path("web.yaml").write_text("name: cart\nteam: shop\nport: 80\nedge: {sticky: true, timeout: 5s}")
     console.script = [old]
     assert cli.main(["deploy", "-f", "web.yaml"]) == Exit.INVALID
-    assert "prod runs release 0.4.0, which lacks `edge.sticky`; nothing" in capsys.readouterr().err
+    shown = capsys.readouterr().err
+    assert "prod runs release 0.5.0, which is too old" in shown
+    assert "pip install https://console/utopia.whl" in shown
 
 
 def test_the_maintenance_page_is_sent(utopia, console):

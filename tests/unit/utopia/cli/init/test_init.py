@@ -19,7 +19,10 @@ def folder(tmp_path, monkeypatch, settings):
 
 def test_a_copy_has_the_stored_settings_and_the_new_name(console, prod):
     app = definition.read("name: cart\nteam: shop\nimage: a:1\ncommand: a | b\nuses: db", "u", "")
-    console.script = [{"GET /v1/apps/shop/cart": {"application": storing.plain(app)}}]
+    console.script = [
+        {"GET /v1/about": {"registry": None}},
+        {"GET /v1/apps/shop/cart": {"application": storing.plain(app)}},
+    ]
     assert cli.main(["init", "--from", "shop/cart", "-a", "pay/copy"]) == 0
     line, _, text = Path("utopia.yaml").read_text().partition("\n")
     assert '"title": "utopia.yaml"' in Path(line.removeprefix("# yaml-language-server: $schema=")).read_text()
@@ -44,8 +47,8 @@ def test_wrong_options_are_reported_together_before_the_build(engine, capsys):
 def test_a_copy_can_be_pulled_here_and_needs_its_own_tcp_port(host, written, console, prod, capsys):
     app = definition.read(f"name: db\nteam: shop\nimage: {host}/shop/db:1\nport: 5432\ntcp: 15432", "u", "")
     console.script = [
-        {"GET /v1/apps/shop/db": {"application": storing.plain(app)}},
         {"GET /v1/about": {"registry": {"pull": "inside:5000", "push": "outside:10500"}}},
+        {"GET /v1/apps/shop/db": {"application": storing.plain(app)}},
     ]
     assert cli.main(["init", "--from", "shop/db", "-a", "shop/copy"]) == 0
     assert f"image: {written}/shop/db:1\n" in Path("utopia.yaml").read_text()

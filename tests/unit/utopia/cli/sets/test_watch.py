@@ -1,4 +1,4 @@
-"""A request without an answer may have been accepted. The client repeats it, and never conducts that set itself."""
+"""A request without an answer may have been accepted. The client repeats it."""
 
 from unittest import mock
 
@@ -8,8 +8,6 @@ from utopia.base.errors import Exit, UtopiaError
 from utopia.cli.sets import watch
 from utopia.client.console.client import LostError
 
-OLDER = UtopiaError("any words", Exit.USAGE)
-OLDER.http = 404
 AWAY = {"error": {"status": Exit.UNREACHABLE, "what": "ZooKeeper does not answer; nothing was changed"}}
 
 
@@ -20,7 +18,7 @@ def _no_pause(monkeypatch):
 
 @pytest.mark.parametrize("first", [LostError("reset"), [{}], [{}, AWAY]])
 def test_a_repetition_has_the_same_id(first):
-    console = mock.Mock(**{"stream.side_effect": [first, OLDER, [{}, {"id": "a"}]]})
+    console = mock.Mock(**{"stream.side_effect": [first, [AWAY], [{}, {"id": "a"}]]})
     assert watch.send(console, {}) == {"id": "a"}
     assert len({call.args[0] for call in console.stream.call_args_list}) == 1
 

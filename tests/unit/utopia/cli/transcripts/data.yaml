@@ -246,11 +246,12 @@ transcripts:
             status: 2
             what: the request is invalid; nothing was changed
             lines: ["backup: no such setting", "to: no such setting"]
-      - GET /v1/about: {version: 0.1.0}
-    status: 2
+      - GET /v1/about: {environment: prod, version: 0.5.0, wheel: "https://console/utopia.whl"}
+    status: 3
     screen: |
-      error: this console is too old to restore data; nothing was changed
-        next:  ask an operator to upgrade the platform
+      error: prod runs release 0.5.0, which is too old for this `utopia`
+        next:  install the one that fits: pip install https://console/utopia.whl
+               or ask an operator to upgrade the environment
 
   - title: the folder that replaces a lost one is kept
     command: data accept -a shop/db
@@ -262,6 +263,7 @@ transcripts:
   - title: an application may empty its own folder
     command: data accept --may-be-empty -a shop/db
     console:
+      - GET /v1/about: {version: 0.6.0}
       - POST /v1/apps/shop/db/data/accept?may_be_empty=true: {host: agent-1, accepted: true, may_be_empty: true}
     status: 0
     screen: |

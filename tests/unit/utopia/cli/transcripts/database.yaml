@@ -34,19 +34,17 @@ transcripts:
     screen: |
       error: there is no such backup
 
-  - title: a console that knows no time restores nothing
+  - title: a time is sent in UTC
     command: database restore --at '2026-01-31 14:05:09+01' --yes
     file: *cart
     console:
       - *listed
       - POST /v1/apps/shop/cart-postgres/plan:
-          {http: 400, error: {status: 2, what: the request is invalid, lines: ["at: no such setting"]}}
-      - GET /v1/about: {version: 0.4.0}
+          {http: 422, error: {status: 3, what: the archive does not reach that time}}
     sent: [{do: restore, at: "2026-01-31T13:05:09Z"}]
-    status: 2
+    status: 3
     screen: |
-      error: this console is too old to restore with --at; nothing was changed
-        next:  ask an operator to upgrade the platform
+      error: the archive does not reach that time
 
   - title: a time and a backup contradict each other
     command: database restore --at latest --backup 20261226-084015 --yes

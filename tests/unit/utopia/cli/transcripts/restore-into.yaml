@@ -31,7 +31,7 @@ transcripts:
         GET /v1/apps/shop/old/deployments/2/events?id=b: [{end: {status: 0, text: Restored.}}]
     sent: [{members: [{app: shop/old, request: {do: restore, of: db, to: agent-1, backup: b-1, base: ""}}]}]
     status: 0
-    screen: &whole |
+    screen: |
       shop/old on prod       release 1
 
       Creating shop/old. After an interruption, the same command continues.
@@ -53,23 +53,7 @@ transcripts:
             to switch to it, write `{engine: redis, name: old}` in `databases`, and deploy
             utopia database remove shop/old    deletes it
 
-  - title: the client conducts the restore for a console of 0.5.0
-    command: *restore
-    console:
-      - *listed
-      - *planned
-      - *planned
-      - PUT /v1/sets/ID: {http: 400, error: {status: 2, what: any words}}
-      - *planned
-      - POST /v1/apps/shop/old/deployments: {release: 1, id: a}
-      - &empty {POST /v1/apps/shop/old/plan: {<<: *plan, databases: [], base: v1}}
-      - &sent {POST /v1/apps/shop/old/deployments: {release: 2, id: b}}
-      - *restored
-    sent: [{do: deploy}, {do: restore, backup: b-1, base: v1}]
-    status: 0
-    screen: *whole
-
-  - title: the client starts the restore that a leader of 0.5.0 has left
+  - title: a restore that is refused at its turn is not repeated
     command: *restore
     console:
       - *listed
@@ -80,21 +64,7 @@ transcripts:
           - &refused
             <<: *set
             members: [*created, {result: failed, started: false}]
-            end: {status: 7, error: {status: 7, what: any words}}
-      - *empty
-      - *sent
-      - *restored
-    status: 0
-    screen: *whole
-
-  - title: a restore that is refused at its turn is not repeated
-    command: *restore
-    console:
-      - *listed
-      - *planned
-      - *planned
-      - *accepted
-      - GET /v1/sets/s1: [{<<: *refused, end: {status: 3, error: {status: 3, what: the backup has expired}}}]
+            end: {status: 3, error: {status: 3, what: the backup has expired}}
     status: 3
     screen: |
       shop/old on prod       release 1

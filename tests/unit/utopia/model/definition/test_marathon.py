@@ -21,15 +21,6 @@ def test_definition(case):
     assert list(definition.host_names(app, ["example.com", "localhost"])) == case["routes"]
 
 
-@pytest.mark.parametrize("case", CASES, ids=lambda case: case["title"])
-def test_a_running_application_becomes_a_file_again(case):
-    more = case.get("with", {})
-    app = definition.read(case["file"], "utopia.yaml", "")
-    document = definition.marathon(app, "registry/shop/cart:1", **more)
-    copy = definition.read(definition.file_text(definition.from_marathon(document, app.routes)), "utopia.yaml", "")
-    assert definition.marathon(copy, copy.image, **more) == document
-
-
 @pytest.mark.parametrize("instances", [1, 2, 3, 6, 7, 30, 9999])
 def test_extra_instances(instances):
     """Marathon rounds the most instances down and the fewest healthy ones up."""

@@ -17,7 +17,7 @@ from utopia.client.machine import local, secrets
 from utopia.init.compose import inspection
 from utopia.init.compose.naming.deployed import Deployed
 from utopia.model import definition
-from utopia.model.definition import calls, projects, storing
+from utopia.model.definition import calls, projects
 
 COMPOSE = """
 services:
@@ -195,14 +195,3 @@ def test_a_console_that_is_away(init, prod, console, patient, capsys):
     console.close()
     assert init("shop").name == "db"
     assert "cannot check whether these names are free" in capsys.readouterr().err
-
-
-def test_a_console_without_projects(prod, console):
-    app = definition.Application("db", "t", config={"A": "1", "B": "2"})
-    console.script = [
-        {"GET /v1/about": {}},
-        {"GET /v1/apps": {"apps": [{"team": "t", "name": "db"}]}},
-        {"GET /v1/apps/t/db": {"application": storing.plain(app), "stored": ["B"]}},
-    ]
-    found = Deployed(prod)
-    assert (found.holder("t/db").config, found.holder("t/web"), found.is_old) == ({"A": "1"}, None, True)

@@ -60,7 +60,7 @@ def test_the_definition_has_it_but_not_as_config():
     made = definition.marathon(read(LONG), "db:1")
     assert json.loads(made["env"]["UTOPIA_BACKUP"]) == {"args": ["dump", "a b"], "timeout": 3600, "folder": "a/copy"}
     assert made["labels"]["UTOPIA_BACKUP"] == "true"
-    assert migration.read("shop/db", made).application.config == definition.from_marathon(made)["config"] == {}
+    assert migration.read("shop/db", made).application.config == {}
     assert "UTOPIA_BACKUP" not in json.dumps(definition.marathon(read(""), "db:1"))
 
 

@@ -1,1 +1,0 @@
-"""What commands need only for consoles of older releases."""
