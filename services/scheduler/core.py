@@ -6,7 +6,6 @@ import asyncio
 import logging
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import Any, NoReturn
 
 from services.scheduler import clock, measuring
 from services.scheduler.definitions import reading
@@ -39,16 +38,6 @@ from services.scheduler.storage.zookeeper import Snapshot, Store
 log = logging.getLogger(__name__)
 
 
-class _WithoutDrains:
-    """Takes the place of the parts that release 0.2.0 did not have, if a program constructs `Core` as it did."""
-
-    def __getattr__(self, name: str) -> NoReturn:
-        raise AttributeError(f"{name}: this Core was constructed without drains; use `assemble`")
-
-
-_WITHOUT_DRAINS: Any = _WithoutDrains()
-
-
 @dataclass(frozen=True, slots=True)
 class Core:
     """What the API uses while this scheduler leads."""
@@ -65,9 +54,9 @@ class Core:
     ended: asyncio.Task[
         None
     ]  # raises the internal error that ended the leadership: of the store, or FrameworkGoneError
-    mover: Mover = _WITHOUT_DRAINS
-    drain_reporter: Reporter = _WITHOUT_DRAINS
-    agents: Agents = _WITHOUT_DRAINS
+    mover: Mover
+    drain_reporter: Reporter
+    agents: Agents
 
     @property
     def registry(self) -> Registry:

@@ -53,7 +53,7 @@ def test_the_seeds_reach_every_transition_and_every_kind_of_fault(outcomes):
     assert {*transitions, *(f"fault {each}" for each in FAULTS)} - reached == set()
 
 
-@pytest.mark.release
+@pytest.mark.nightly
 def test_the_journals_of_0_4_0_continue_from_each_step():
     require_success(*play([f"upgrade:{OlderRelease('0.4.0').folder}"]).values())
 

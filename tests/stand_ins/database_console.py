@@ -5,9 +5,9 @@ from __future__ import annotations
 import asyncio
 from dataclasses import replace
 
-from services.console.records import history
 from services.console.records.documents import LIVE, Release
 from services.console.records.spec import Spec
+from stand_ins import stored_changes
 from stand_ins.shop_console import NOW, SICK, V2, Answers, task
 from stand_ins.small_console import small_console
 from utopia.model import definition
@@ -28,7 +28,7 @@ def console(database, before=None, **settings):
         app = replace(definition.read(file, "", ""), image="image:1", instances=1)
         spec = Spec(application=app, host="agent-1" if app.data else "", edges=("192.0.2.1",))
         release = Release(release=number, id="", by="dev1", at=NOW - 7300, version=V2, result=LIVE, host=spec.host)
-        asyncio.run(history.create(made.store, app.id, replace(release, spec=spec.document())))
+        asyncio.run(stored_changes.add_release(made.store, app.id, replace(release, spec=spec.document())))
         live = spec.definition() | {"version": V2, "tasks": [task("", id=task_of(app.id))], "tasksHealthy": 1}
         live["labels"] |= {"UTOPIA_RELEASE": str(number), "UTOPIA_BY": "dev1"}
         answers[f"/v2/apps/{app.id}"] = {"app": live}

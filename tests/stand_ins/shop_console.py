@@ -12,8 +12,8 @@ from services.console.errors import AwayError
 from services.console.logs.lines import moment
 from services.console.platform.context import Console
 from services.console.platform.service import Answer, Service
-from services.console.records import history
 from services.console.records.documents import LIVE, Release
+from stand_ins import stored_changes
 from stand_ins.simulated_log_index import SimulatedLogIndex
 from stand_ins.small_console import Tree, small_console
 
@@ -95,7 +95,7 @@ async def console(tree: Tree | None = None) -> Console:
     made = small_console(tree or Tree(), app_domains=("local.utopia",))
     for number, image, version in ((1, "1.4.2", V1), (2, "1.5.0", V2)):
         record = Release(release=number, id="", by="dev2", at=NOW - 7300, version=version, image=image, result=LIVE)
-        await history.create(made.store, "shop/cart", replace(record, routes=["cart.local.utopia"]))
+        await stored_changes.add_release(made.store, "shop/cart", replace(record, routes=["cart.local.utopia"]))
     answers = Answers({"/api/v1/query": PROMETHEUS, "/api/v1/query_range": DAY})
     return replace(made, marathon=Answers(MARATHON), index=index, metrics=answers)
 

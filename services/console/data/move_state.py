@@ -6,9 +6,8 @@ from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
 from services.console.records.documents import Journal, Json, load
-from services.console.records.steps import COPYING, HOLDING, PREPARING, SETTLING, STOPPING, SWITCHING
+from services.console.records.steps import PREPARING
 
-__all__ = ["COPYING", "FIRST", "HOLDING", "PREPARING", "SETTLING", "STOPPING", "SWITCHING", "State"]
 # An older console takes an unknown step for the end of a rollback. It then reports this, and moves nothing.
 FIRST = Journal(
     id="",

@@ -28,6 +28,7 @@ from services.console.records.changes import Change
 from services.console.records.documents import Journal
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
+from services.console.records.steps import PREPARING
 from services.console.releases import draft, from_config, from_processes, plan, requests, switches
 from services.console.releases.draft import Draft
 from services.console.releases.plan import Plan
@@ -48,7 +49,7 @@ async def start(console: Console, app: str, request: Request, by: str, *, job_id
     if origin:
         state = move_state.State(bytes=origin.bytes, backup=origin.name, sha256=origin.sha256, origin=origin.host)
         state = replace(state, copy_of=origin.app, lacks=origin.lacks)
-        first = Journal(id="", step=move_state.PREPARING, failure=_TOO_OLD, move=state.changed())
+        first = Journal(id="", step=PREPARING, failure=_TOO_OLD, move=state.changed())
         # Each version of `utopia releases` shows the reason.
         request = replace(request, why=request.why or f"restore of {origin.name}{request.of and ' of '}{request.of}")
     return await requests.launch(console, made, request, by, first, job_id=job_id)

@@ -49,9 +49,8 @@ async def failed(console: Console, app: str) -> list[Run]:
     return failed_jobs(found.runs, _names(console, live.labels))
 
 
-async def in_rows(console: Console, rows: list[Json], apps: Sequence[Json] | None = None) -> list[Json]:
+async def in_rows(console: Console, rows: list[Json], apps: Sequence[Json]) -> list[Json]:
     """Return the rows of all applications with their failed jobs. `apps`: Marathon's documents. Raise AwayError."""
-    apps = await marathon_lists.apps(console) if apps is None else apps
     jobs = {each["id"].strip("/"): names for each in apps if (names := _names(console, each.get("labels") or {}))}
     runs: dict[str, list[Run]] = {app: [] for app in jobs}
     try:

@@ -49,9 +49,9 @@ async def cores(console: Console) -> dict[str, float]:
     return {app[1:]: round(value, 3) for app, value in found.items()}
 
 
-def cpu_limit(app: App, settings: Application | None = None) -> float:
+def cpu_limit(app: App, settings: Application) -> float:
     """Return the cores of all instances together."""
-    return (settings or specs.unrecorded(app).application).cpu * app.wanted
+    return settings.cpu * app.wanted
 
 
 async def starts(console: Console, app_id: str) -> int | None:

@@ -89,9 +89,3 @@ def page(request: web.Request, template: str, *, refresh: int = 0, status: int =
     # The address of an invitation is a secret. Browsers would send it with each request for a file of the page.
     headers = {**HEADERS, "Referrer-Policy": "no-referrer"} if request.path.startswith("/welcome/") else HEADERS
     return web.Response(status=status, text=text, content_type="text/html", headers=headers)
-
-
-def content(template: str, **values: Any) -> str:
-    """Return the content of a page, without the layout around it."""
-    found = _environment.get_template(template)
-    return "".join(found.blocks["content"](found.new_context(values)))

@@ -19,7 +19,10 @@ from services.console.settings import Settings
 async def about_loss(
     settings: Settings, method: str, host: str, app: str, seconds: float, *, record: Mapping[str, object]
 ) -> dict[str, Any]:
-    """Do the same with the console's record, which older agents ignore. Return the whole answer."""
+    """Return whether the folder of TEAM/NAME replaces a lost one, under `lost`. Raise ConsoleError.
+
+    DELETE also accepts the folder. Older agents ignore the console's `record`.
+    """
     urls, tls = access(settings, "the data folders")
     headers = {"Utopia-Record": json.dumps(record)}
     if host not in urls:

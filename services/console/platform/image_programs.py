@@ -9,9 +9,9 @@ from typing import Any, NamedTuple
 import aiohttp
 
 from services.console.platform import registries
-from services.console.platform.image_name import ImageName
 from services.console.settings import Settings
 from utopia.model.container_files import hidden
+from utopia.model.image_name import ImageName
 
 log = logging.getLogger(__name__)
 

@@ -30,8 +30,8 @@ from services.common.manifests import ACCEPTED
 from services.common.settings import parse, read
 from services.common.slowness import stretched
 from services.console.platform import authorities, credential_helpers
-from services.console.platform.image_name import ImageName
 from services.console.settings import Settings
+from utopia.model.image_name import ImageName
 
 SECONDS = stretched(4.0)  # for all images together
 CONNECT_SECONDS = stretched(1.5)  # with the name lookup; a closed network costs this much

@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from services.common import secret_revisions
-from services.console.platform.image_name import ImageName
 from services.console.records.documents import Json
 from utopia.model.definition import Application, marathon, processes, storing, trees
+from utopia.model.image_name import ImageName
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -1,7 +1,6 @@
 """Pass what earlier releases of a set will use from plan to plan. Pure.
 
 `left` has the free resources of hosts, and under TEAM/NAME each application's part of the quota.
-Clients and consoles of 0.4.0 pass on entries that they do not know.
 """
 
 from __future__ import annotations

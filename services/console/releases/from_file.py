@@ -9,7 +9,6 @@ from functools import partial
 
 from services.console.errors import unchanged
 from services.console.older import same_file
-from services.console.platform.image_name import ImageName
 from services.console.platform.registries import pull_name
 from services.console.records import changes, compare, data_paths, migration, specs
 from services.console.records.changes import Change
@@ -24,6 +23,7 @@ from utopia.model import definition as utopia
 from utopia.model.definition import Application, DefinitionError, files, labels, previews, references, trees
 from utopia.model.definition.processes import MAIN
 from utopia.model.definition.settings.container import Tree
+from utopia.model.image_name import ImageName
 
 _COMMAND = {("cmd",), ("args",)}  # Marathon accepts only one of them
 _ENTRYPOINT = "if the image has an ENTRYPOINT, it gets the new command as arguments; the old command replaced it"

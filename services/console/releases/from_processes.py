@@ -26,9 +26,7 @@ def refuse_worker(facts: Facts) -> None:
         )
 
 
-def with_live_numbers(
-    facts: Facts, file: Spec, decided: Mapping[str, tuple[int, str]] | None = None
-) -> tuple[Spec, list[Change]]:
+def with_live_numbers(facts: Facts, file: Spec, decided: Mapping[str, tuple[int, str]]) -> tuple[Spec, list[Change]]:
     """Return the file's value with the numbers that were scaled, and lines that say so.
 
     A live number stays until the number in the file changes. `decided`: numbers that count instead, with remarks.
@@ -36,12 +34,12 @@ def with_live_numbers(
     before = facts.record.file_processes if facts.record else {}
     own = {name: each.instances for name, each in file.application.processes.items()}
     kept = {name: app for name, app in facts.workers.items() if before.get(name) == own.get(name, -1) != app.wanted}
-    kept = {name: app for name, app in kept.items() if name not in (decided or {})}
+    kept = {name: app for name, app in kept.items() if name not in decided}
     lines = [
         Change("processes", f"{name}.instances  {app.wanted} (scaled; utopia.yaml says {own[name]})")
         for name, app in kept.items()
     ]
-    for name, (count, remark) in (decided or {}).items():
+    for name, (count, remark) in decided.items():
         file = file.with_application(processes.scaled(file.application, name, count))
         lines += [Change("processes", f"{name}.instances  {count} ({remark})")] if remark else []
     return workers.counted(file, kept), lines

@@ -14,7 +14,6 @@ from services.console.errors import ConsoleError, Exit
 from services.console.explain.capacity import Left, capacity
 from services.console.platform import drains, image_programs, recovery, registries, secrets
 from services.console.platform.context import Console
-from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
 from services.console.records import command_lines, database_users, specs, watches, workers
 from services.console.records.changes import Change
@@ -50,6 +49,7 @@ from services.console.rules import checks, data, house, neighbours, ownership, s
 from services.console.rules.finding import Finding, Proposal, refuse
 from services.console.rules.image import is_of_team
 from utopia.model.definition import trees
+from utopia.model.image_name import ImageName
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

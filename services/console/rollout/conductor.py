@@ -6,14 +6,12 @@ import asyncio
 import contextlib
 import logging
 import time
-from collections.abc import Awaitable, Callable
 
 from services.console.errors import AwayError
 from services.console.platform import recovery
 from services.console.platform.context import Console
 from services.console.platform.endings import Endings
 from services.console.records import running, steps, watches
-from services.console.records.documents import Job
 from services.console.records.journals import ReplacedError
 from services.console.releases import handover
 from services.console.rollout.machine import Machine
@@ -28,10 +26,8 @@ LOOK_SECONDS = 1.0  # between checks of one deployment or watch, unless ZooKeepe
 _LEAST_SECONDS = 0.05  # from one check to the next, however many changes they report
 _LOG_SECONDS = 1.5  # for the last lines of a crashed instance to reach the log index, which has no events
 
-Begin = Callable[[Console, Job], Awaitable[Machine]]
 
-
-async def run(console: Console, begin: Begin = Machine.begin) -> None:
+async def run(console: Console) -> None:
     """Find new deployments and those of the former leader, until cancelled."""
     tasks: dict[str, asyncio.Task[None]] = {}
     endings = Endings()
@@ -50,9 +46,7 @@ async def run(console: Console, begin: Begin = Machine.begin) -> None:
                 continue
             for app in apps:
                 if app not in tasks or tasks[app].done():
-                    tasks[app] = asyncio.create_task(
-                        _conduct(console, app, begin, endings), name=f"deployment of {app}"
-                    )
+                    tasks[app] = asyncio.create_task(_conduct(console, app, endings), name=f"deployment of {app}")
             for app, release in watched:
                 if (name := f"watch of {app}, release {release}") not in tasks:
                     tasks[name] = asyncio.create_task(_watch(console, app, release, endings), name=name)
@@ -65,7 +59,7 @@ async def run(console: Console, begin: Begin = Machine.begin) -> None:
         await asyncio.gather(*tasks.values(), return_exceptions=True)
 
 
-async def _conduct(console: Console, app: str, begin: Begin, endings: Endings) -> None:
+async def _conduct(console: Console, app: str, endings: Endings) -> None:
     """Advance one deployment to its end. An error ends this attempt; the next one continues from the stored state."""
     machine: Machine | None = None
     async with contextlib.AsyncExitStack() as closing:
@@ -81,7 +75,7 @@ async def _conduct(console: Console, app: str, begin: Begin, endings: Endings) -
                 if not restored and await handover.take(console, found):
                     continue
                 if machine is None:
-                    machine = await begin(console, found.job)
+                    machine = await Machine.begin(console, found.job)
                     closing.push_async_callback(machine.close)
                 machine.job, machine.restored = found.job, restored  # a person may have stopped it
                 step = steps.of(machine.journal)

@@ -9,13 +9,13 @@ from services.console.errors import AwayError
 from services.console.phrases import joined
 from services.console.platform import marathon_lists, registries
 from services.console.platform.context import Console
-from services.console.platform.image_name import ImageName
 from services.console.records import facts, specs, workers
 from services.console.records.documents import Release
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec, load
 from services.console.rules import checks, house, published, surroundings, waivers
 from services.console.rules.finding import Proposal
+from utopia.model.image_name import ImageName
 from utopia.model.rules.book import ERROR
 
 

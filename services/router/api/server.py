@@ -110,7 +110,7 @@ async def save(request: web.Request) -> web.Response:
     rule = rule_of(_decoded(await request.read()))
     auth.login(request).require([rule.app])
     await router.check_rule(rule.acl, rule.app)
-    await router.store.save(rule, **_given_ticket(request))
+    await router.store.save(rule, request.headers.get(fencing.HEADER))
     return _json(rule.document())
 
 
@@ -120,7 +120,7 @@ async def delete(request: web.Request) -> web.Response:
         raise RequestError(EMPTY_ID)
     app = app_id(identity)
     auth.login(request).require([app])
-    await request.app[ROUTER].store.delete(app, **_given_ticket(request))
+    await request.app[ROUTER].store.delete(app, request.headers.get(fencing.HEADER))
     return _json({})
 
 
@@ -215,11 +215,6 @@ def rule_of(document: Any) -> Rule:
     if not identity:
         raise RequestError(EMPTY_ID)
     return Rule(app_id(identity), {**config, "Acl": text} if text else config)
-
-
-def _given_ticket(request: web.Request) -> dict[str, str]:
-    """Return the argument for the store, if there is one. A store that was written for 0.4.0 takes none."""
-    return {"ticket": request.headers[fencing.HEADER]} if fencing.HEADER in request.headers else {}
 
 
 def _decoded(body: bytes) -> Any:

@@ -22,7 +22,6 @@ class Certificates:
     """
 
     fingerprint: str = ""
-    files: tuple[str, ...] = ()  # all that can be used
     problems: dict[str, str] = field(default_factory=dict)
     seen: str = ""
     default: str = ""
@@ -50,7 +49,7 @@ def look_into(known: Certificates, *folders: str | None) -> Certificates:
         return Certificates(problems=problems, seen=seen)
     offers = tuple(Offer("operator", path.name, found) for path, found in usable.items() if path != own)
     fingerprint = digest((str(default), usable[default].pem))
-    return Certificates(fingerprint, tuple(map(str, usable)), problems, seen, str(default), offers)
+    return Certificates(fingerprint, problems, seen, str(default), offers)
 
 
 def remove_lists(maps_dir: str, used: str) -> None:

@@ -42,7 +42,6 @@ class Status:
     failed_reloads: int = 0
     runtime_changes: int = 0
     repairs: int = 0
-    certificate_problems: dict[str, str] = field(default_factory=dict)  # file of the operators -> why it is not used
     problems: dict[str, str] = field(default_factory=dict)  # application -> why it is left out of the configuration
 
 
@@ -227,7 +226,6 @@ class Controller:
         """Check for new certificates, for applications that may come back, and for a restart of HAProxy."""
         self._looked = time.monotonic()
         await self.certificates.look()
-        self.status.certificate_problems = self.certificates.found.problems
         if self._left_out.is_over(self._looked):
             self._due = True
         if not self._started:

@@ -5,7 +5,7 @@ import secrets
 import pytest
 
 from bootstrap.base import engine
-from bootstrap.drivers import docker_refit, image
+from bootstrap.drivers import docker_refit, image, image_base
 from bootstrap.drivers.docker_cli import ENV_LABEL, docker, labelled, remove_container
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly]
@@ -19,7 +19,7 @@ def arguments(name):
 def machine():
     name = f"refit-{secrets.token_hex(3)}"
     engine.ensure(lambda *_: None, image.programs())
-    docker("run", "--detach", *arguments(name), image.base_reference(lambda *_: None), "sleep", "inf")
+    docker("run", "--detach", *arguments(name), image_base.base_reference(lambda *_: None), "sleep", "inf")
     yield name
     for container in labelled("container", {ENV_LABEL: name}):
         remove_container(container)

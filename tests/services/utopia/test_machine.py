@@ -19,7 +19,7 @@ from samples.busybox_image import BASE, base_image  # noqa: F401 - a fixture
 from bootstrap.base import paths
 from utopia import cli
 from utopia.base.errors import UtopiaError
-from utopia.client.machine import container, detection, images, local
+from utopia.client.machine import container, images, local, probes
 from utopia.model import definition
 from utopia.model.definition import Application, Health
 
@@ -46,37 +46,6 @@ def folder(tmp_path):
         subprocess.run(["docker", "image", "rm", "--force", *ids], capture_output=True, check=False)
 
 
-def detected(folder):
-    return detection.detect(images.build(folder))
-
-
-def test_the_port_of_a_web_server_is_detected(folder):
-    found = detected(folder("exec httpd -f -p 8123 -h /www"))
-    assert (found.port, found.path, found.status, found.memory) == (8123, "/health", 200, 64)
-
-
-def test_the_port_comes_from_the_platform(folder):
-    assert detected(folder("exec httpd -f -p $PORT -h /www")).port == detection.PORT
-
-
-@pytest.mark.nightly
-def test_a_server_on_loopback_is_reported(folder, monkeypatch):
-    monkeypatch.setattr(detection, "START_SECONDS", 10.0)  # within them, it must listen
-    with pytest.raises(UtopiaError, match=r"listens on 127.0.0.1:8123, where no one else can reach it"):
-        detected(folder("exec httpd -f -p 127.0.0.1:8123 -h /www"))
-
-
-def test_a_program_that_ends_is_reported_with_its_last_lines(folder):
-    with pytest.raises(UtopiaError, match="ended with exit status 3") as error:
-        detected(folder("echo no database; exit 3"))
-    assert error.value.lines == ("no database",)
-
-
-def test_a_worker_has_no_port(folder, monkeypatch):
-    monkeypatch.setattr(detection, "START_SECONDS", 1.0)
-    assert detected(folder("exec sleep 1000")).port is None
-
-
 def test_a_build_that_fails_is_reported(folder):
     made = folder("true")
     (made / "Dockerfile").write_text(f"FROM {BASE}\nRUN echo no compiler && exit 4\n")
@@ -99,7 +68,7 @@ def test_run_shows_the_log_until_ctrl_c(folder, tmp_path):
         reader = threading.Thread(target=lambda: output.extend(process.stdout), daemon=True)
         reader.start()
         eventually(lambda: any("EUR 5" in line for line in output), 60, lambda: "".join(output))
-        assert container.get(port, "/health") == 200
+        assert probes.request(port, "/health", f"127.0.0.1:{port}").status == 200
         process.send_signal(signal.SIGINT)
         assert process.wait(60) == 0
         reader.join(60)

@@ -87,11 +87,6 @@ class DockerClient:
             self.command(*arguments), stdin=subprocess.DEVNULL, env=environment, start_new_session=True
         )
 
-    def attach(self) -> None:
-        """Copy the container's output until its end, or until the daemon goes away. Kept for callers of 0.3.0."""
-        arguments = self.command("attach", "--no-stdin", "--sig-proxy=false", self._container)
-        subprocess.run(arguments, stdin=subprocess.DEVNULL, check=False)
-
     def create(self, arguments: Sequence[str], environment: Mapping[str, str]) -> str:
         """Run `docker create`. Return the container's id, or an empty text after an error in the sandbox's stderr."""
         words = self.command("create", *arguments)

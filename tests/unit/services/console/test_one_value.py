@@ -16,7 +16,6 @@ SIMULATION = {"explain/placement.py", "platform/drains.py", "platform/mesos.py",
 LINES = {
     "api/requests.py": 1,  # hides the values of variables
     "releases/draft.py": 1,  # adds labels
-    "older/platform.py": 1,  # for callers of 0.2.0
     "older/same_file.py": 1,  # for releases of 0.2.0
     "platform/marathon.py": 2,  # how many tasks to expect, and whether they get health results
 }

@@ -8,6 +8,7 @@ from harness.free_ports import free_port
 from labs import data_console
 from labs.data_console import DB
 from real_servers import data_agent
+from stand_ins import stored_changes
 from stand_ins.small_console import serving, token_of
 
 from bootstrap.health.net import get
@@ -90,7 +91,7 @@ def test_in_doubt_nothing_is_deleted(platform, obstacle, status):
     job = Job(id="1", app="shop/db", do="deploy", release=1, by="dev2", at=0)
     {
         "container": lambda: platform.one.mounted.append(folder),
-        "deployment": lambda: asyncio.run(running.start(platform.console.store, job)),
+        "deployment": lambda: asyncio.run(stored_changes.lock(platform.console.store, job)),
         "no Docker": platform.one.docker_socket.unlink,
         "no Marathon": lambda: setattr(platform.console.marathon, "away", True),
     }[obstacle]()
@@ -119,7 +120,7 @@ def test_a_former_folder_is_listed_apart_and_deleted_alone(platform):
     for wrong in ("before-20261226-084016", "..%2Fdb", "x%3F"):
         assert platform.send("DELETE", f"{DB}/one/{wrong}")[0] == 404
     job = Job(id="1", app="shop/db", do="restore", release=1, by="dev2", at=0)
-    asyncio.run(running.start(platform.console.store, job))
+    asyncio.run(stored_changes.lock(platform.console.store, job))
     assert (platform.send("DELETE", f"{DB}/one/{name}")[0], former.exists()) == (409, True)
     asyncio.run(running.finish(platform.console.store, job))
     assert platform.send("DELETE", f"{DB}/one/{name}")[0] == 200

@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from stand_ins import stored_changes
 from stand_ins.shop_console import console, with_variables
 from stand_ins.small_console import serving, token_of
 
@@ -51,7 +52,7 @@ def test_all_applications() -> None:
 def test_a_failed_release_that_was_not_rolled_back_is_a_problem() -> None:
     made = asyncio.run(console())
     left = Release(release=1, id="", by="dev2", result=FAILED, left="d")  # the deployment that Marathon continues
-    asyncio.run(history.create(made.store, "ops/backup", left))
+    asyncio.run(stored_changes.add_release(made.store, "ops/backup", left))
     backup = ask("/v1/apps", made)[1]["apps"][0]
     assert (backup["deploying"], backup["problem"]) == (False, "1 of 1 not running")
 

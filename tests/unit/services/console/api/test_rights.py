@@ -5,13 +5,14 @@ from collections import defaultdict
 
 import orjson
 import pytest
+from stand_ins import stored_changes
 from stand_ins.planning_console import Planning, file
 from stand_ins.small_console import serving, small_console, token_of
 
 from services.common.accounts import tokens
 from services.common.accounts.people import ACTIONS, ON_REQUEST
 from services.console import login
-from services.console.records import history, previews, running, sets
+from services.console.records import previews, running, sets
 from services.console.records.actions import KINDS
 from services.console.records.documents import Release
 from services.registry import rights
@@ -130,7 +131,7 @@ async def token_for(console, client, kind):
 async def with_preview(console):
     made = previews.Preview(by="dev1", at=0, until=1e12, apps=[f"shop/{PREVIEW}"])
     await previews.change(console.store, "shop", "pr-1", lambda *_: made)
-    await history.create(console.store, f"shop/{ALIKE}", Release(release=1, id="", by="dev1"))
+    await stored_changes.add_release(console.store, f"shop/{ALIKE}", Release(release=1, id="", by="dev1"))
     members = [sets.Member(app=f"shop/{PREVIEW}", do="deploy", id="a", preview="pr-1")]
     for digit, more in (("1", []), ("0", [sets.Member(app=f"shop/{LIVE}", do="deploy", id="b")])):
         ended = sets.Set(id=digit * 16, by="dev1", at=0, members=members + more, end={"status": 0})

@@ -10,6 +10,7 @@ from unittest.mock import AsyncMock, Mock
 import pytest
 from labs import data_console
 from labs.data_console import DB
+from stand_ins import stored_changes
 
 from services.agent.data import copies, live, loss, swap
 from services.agent.data import stream as data_stream
@@ -22,7 +23,7 @@ from services.console.data.transfer import Hosts
 from services.console.errors import AwayError, ConsoleError
 from services.console.explain import lost_data, why
 from services.console.platform import marathon
-from services.console.records import folders, history
+from services.console.records import folders
 from services.console.records.documents import LIVE, Release
 from utopia.model.definition import labels
 
@@ -132,7 +133,7 @@ class Story:
         self.try_other()
         self.releases += 1
         release = Release(release=self.releases, id="", by="dev1", version="v1", result=LIVE, host=self.host)
-        asyncio.run(history.create(self.console.store, APP, release))
+        asyncio.run(stored_changes.add_release(self.console.store, APP, release))
 
     def preview(self):
         self.labels[labels.PREVIEW] = "pr-1"

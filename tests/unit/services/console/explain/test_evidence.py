@@ -4,8 +4,7 @@ import asyncio
 import time
 from dataclasses import replace
 
-from services.console.releases.recorder import Recorder
-from stand_ins import shop_console
+from stand_ins import shop_console, stored_changes
 from stand_ins.shop_console import CART, MARATHON, Answers, task
 
 from services.console.explain import reports
@@ -32,7 +31,7 @@ def shown(hosts=SPREAD, *, dead="", errors=0, deployed_ago=7000, last="", mesos=
         await history.change(console.store, "shop/cart", 2, at=time.time() - deployed_ago)
         if last:
             job = Job(id="job", app="shop/cart", do=last, release=2, by="dev1", at=time.time() - 20)
-            await (await Recorder.begin(console, job)).end("live", {})
+            await stored_changes.end_change(console, job, "live", {})
         for _ in range(errors):
             console.index.add(time.time() - 10, "", stream="access", **{"json.st": "503"})
         (row,) = await reports.applications(console)

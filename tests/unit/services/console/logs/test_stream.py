@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from stand_ins import stored_changes
 from stand_ins.simulated_log_index import SimulatedLogIndex
 from stand_ins.small_console import small_console
 
@@ -17,7 +18,6 @@ from services.console.logs import ends, stream, viewer
 from services.console.logs.lines import Wanted
 from services.console.platform.context import Console
 from services.console.platform.service import Answer, Service
-from services.console.records import history
 from services.console.records.documents import ROLLED_BACK, Release
 
 CART = Wanted(app_id="/shop/cart")
@@ -56,7 +56,7 @@ class Lab:
 
     async def release(self, number: int, ago: float, **more: Any) -> None:
         record = Release(release=number, id=str(number), by="dev2", at=self.now - ago, **more)
-        await history.create(self.console.store, "shop/cart", record)
+        await stored_changes.add_release(self.console.store, "shop/cart", record)
 
     async def shown(self, wanted: Wanted = CART, since: float | None = 3600) -> list[str]:
         return [text(each) async for each in stream.documents(self.console, wanted, since, follow=False)]

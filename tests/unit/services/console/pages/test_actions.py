@@ -7,6 +7,7 @@ from dataclasses import replace
 
 import pytest
 from clients.browser import ask, fields, login, proof
+from stand_ins import stored_changes
 from stand_ins.planning_console import Planning
 from stand_ins.shop_console import console
 
@@ -91,7 +92,7 @@ async def with_canary(verdict: str) -> Console:
         made.job, id="canary", canary={"share": 10, "promote": "manual", "compare": 60, "url": "http://testers"}
     )
     numbers = {"old": {"requests": 1800, "failed": 0, "median_ms": 4.2}, "new": {"requests": 200, "failed": 1}}
-    await running.start(made.console.store, job)
+    await stored_changes.lock(made.console.store, job)
     state = {"stage": "waiting", "verdict": verdict, **numbers}
     await journals.begin(made.console.store, job, Journal(id=job.id, step="canary", canary=state))
     return made.console

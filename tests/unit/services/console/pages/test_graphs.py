@@ -8,12 +8,11 @@ from dataclasses import replace
 
 import pytest
 from clients.browser import ask, login
-from stand_ins import large_platform
+from stand_ins import large_platform, stored_changes
 from stand_ins.shop_console import MARATHON, NOW, console
 from stand_ins.small_console import Tree
 
 from services.console.platform.context import Console
-from services.console.records import history
 from services.console.records.documents import Release
 
 
@@ -47,7 +46,7 @@ def test_an_unknown_period(shop: Console) -> None:
 def test_more_releases_than_the_page_lists_have_marks_and_their_reasons_stay_text(shop: Console) -> None:
     for number in range(3, 31):
         release = Release(release=number, id="", by="dev1", why="<script>", at=NOW - 100 + number)
-        asyncio.run(history.create(shop.store, "shop/cart", release))
+        asyncio.run(stored_changes.add_release(shop.store, "shop/cart", release))
     html = ask(shop, "/apps/shop/cart?period=24h", token=login(shop)).html
     assert (html.count('class="release"'), "<script>" in html) == (5 * 30, False)
 

@@ -8,6 +8,7 @@ from dataclasses import replace
 
 import pytest
 from clients.browser import ask, login
+from stand_ins import stored_changes
 from stand_ins.shop_console import MAIL, NOW, TASK, V2, console, task, with_variables
 from stand_ins.small_console import serving, token_of
 
@@ -15,7 +16,7 @@ from services.console.pages import overview
 from services.console.pages.rendering import POLICY
 from services.console.pages.session import COOKIE
 from services.console.platform.context import Console
-from services.console.records import history, journals, running
+from services.console.records import journals
 from services.console.records.actions import KINDS
 from services.console.records.documents import LIVE, Job, Journal, Release
 from services.console.releases import ends
@@ -60,7 +61,7 @@ def test_without_problems_the_first_section_is_one_line(shop: Console) -> None:
 def test_a_deployment_in_progress_shows_its_last_step(shop: Console) -> None:
     async def deploy() -> None:
         job = Job(id="j", app="shop/mail", do="deploy", release=3, by="dev2", why="new totals", at=NOW, instances=2)
-        await running.start(shop.store, job)
+        await stored_changes.lock(shop.store, job)
         events = [{"n": 1, "at": 4, "text": "1 of 2 healthy", "lines": []}]
         await journals.begin(shop.store, job, Journal(id="j", step="watch", progress={"healthy": 1}, events=events))
 
@@ -74,7 +75,7 @@ def test_a_deployment_in_progress_shows_its_last_step(shop: Console) -> None:
 
 def test_an_application_whose_first_release_is_starting(shop: Console) -> None:
     job = Job(id="j", app="shop/new", do="deploy", release=1, by="dev2", at=NOW)
-    asyncio.run(running.start(shop.store, job))
+    asyncio.run(stored_changes.lock(shop.store, job))
     token = login(shop)
     page = ask(shop, "/apps/shop/new", token=token)
     assert (page.status, page.headers["Location"]) == (303, "/apps/shop/new/deployments/1")
@@ -138,7 +139,9 @@ def test_values_of_variables_are_for_the_team(team: str, text: str, shop: Consol
 def test_all_releases(shop: Console) -> None:
     async def release() -> None:
         for number in range(3, 24):
-            await history.create(shop.store, "shop/cart", Release(release=number, id="", by="dev2", result=LIVE))
+            await stored_changes.add_release(
+                shop.store, "shop/cart", Release(release=number, id="", by="dev2", result=LIVE)
+            )
 
     asyncio.run(release())
     token = login(shop)
@@ -245,7 +248,7 @@ def test_a_failed_canary_is_the_state_of_an_application_with_healthy_instances(s
     async def deploy() -> None:
         canary = {"share": 10, "promote": "manual", "compare": 60, "url": ""}
         job = Job(id="j", app="shop/mail", do="deploy", release=3, by="dev2", at=NOW, canary=canary)
-        await running.start(shop.store, job)
+        await stored_changes.lock(shop.store, job)
         state = {"stage": "waiting", "verdict": "failed"}
         await journals.begin(shop.store, job, Journal(id="j", step="canary", canary=state))
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 from pathlib import Path
-from typing import Any
 
 import pytest
 from aiohttp import web
@@ -13,10 +12,10 @@ from aiohttp.test_utils import RawTestServer
 from services.console.platform import edge
 from services.router import haproxy
 
-CHECKED = {"healthChecks": [{"path": "/health"}]}
+CHECKED = "/health"
 
 
-async def requests_until_routed(statuses: list[int], definition: dict[str, Any]) -> tuple[bool, list[tuple[str, str]]]:
+async def requests_until_routed(statuses: list[int], path: str) -> tuple[bool, list[tuple[str, str]]]:
     """Return whether the edge has the route, and the host names and paths of all requests."""
     seen: list[tuple[str, str]] = []
 
@@ -31,19 +30,19 @@ async def requests_until_routed(statuses: list[int], definition: dict[str, Any])
     await web.TCPSite(runner, "127.0.0.1", 0).start()
     try:
         address = "{}:{}".format(*runner.addresses[0])
-        return await edge.routed([address, "127.0.0.1:1"], "cart.example.com", definition), seen
+        return not (await edge.probe([address, "127.0.0.1:1"], "cart.example.com", path)).failing, seen
     finally:
         await runner.cleanup()
 
 
 @pytest.mark.parametrize(
-    ("statuses", "definition", "number"),
-    [([200], CHECKED, 1), ([503, 404, 200], CHECKED, 3), ([503, 404], {}, 2), ([401], CHECKED, 1)],
+    ("statuses", "path", "number"),
+    [([200], CHECKED, 1), ([503, 404, 200], CHECKED, 3), ([503, 404], "", 2), ([401], CHECKED, 1)],
 )
-def test_the_route_is_there(statuses: list[int], definition: dict[str, Any], number: int) -> None:
-    found, seen = asyncio.run(requests_until_routed(statuses, definition))
+def test_the_route_is_there(statuses: list[int], path: str, number: int) -> None:
+    found, seen = asyncio.run(requests_until_routed(statuses, path))
     assert found
-    assert seen == [("cart.example.com", "/health" if definition else "/")] * number
+    assert seen == [("cart.example.com", path or "/")] * number
 
 
 def test_patience_ends(monkeypatch: pytest.MonkeyPatch) -> None:

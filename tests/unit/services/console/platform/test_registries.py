@@ -11,9 +11,9 @@ from samples.release_documents import SETTINGS
 from samples.self_signed import certificate
 
 from services.console.platform import registries
-from services.console.platform.image_name import ImageName
 from services.console.platform.registries import Lookup
 from services.console.settings import Endpoints, Registry
+from utopia.model.image_name import ImageName
 
 IS_LOCAL = registries._is_local
 DIGEST = "sha256:" + "0" * 64

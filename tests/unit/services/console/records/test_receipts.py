@@ -5,6 +5,7 @@ import contextlib
 from dataclasses import replace
 
 import pytest
+from stand_ins import stored_changes
 from stand_ins.small_console import Tree, small_console
 
 from services.console.errors import ConsoleError
@@ -42,7 +43,7 @@ LATE = {
 }
 
 
-@pytest.mark.parametrize("start", [running.start, older_start])
+@pytest.mark.parametrize("start", [stored_changes.lock, older_start])
 @pytest.mark.parametrize("then", ["next change", "next preview", "deleted preview"])
 @pytest.mark.parametrize("frozen", ["before its reads", "before its write"])
 @pytest.mark.parametrize("call", LATE)
@@ -55,7 +56,7 @@ def test_a_former_leader_changes_nothing(call, frozen, then, start):
         if then != "next change":
             tree.nodes = {path: node for path, node in tree.nodes.items() if "shop:cart" not in path}
         if then != "deleted preview":
-            await running.start(store, job("b"))
+            await stored_changes.lock(store, job("b"))
             await begin(store, "b")
         expected.update(tree.nodes)
 
@@ -75,7 +76,7 @@ def test_a_former_leader_changes_nothing(call, frozen, then, start):
 
 def test_a_journal_does_not_begin_again_and_a_repeated_save_counts():
     store, sent = small_console().store, Journal(id="a", step="sending")
-    run(running.start(store, job("a")))
+    run(stored_changes.lock(store, job("a")))
     assert run(begin(store, "a")) == run(begin(store, "a"))
     assert [run(journals.save(store, job("a"), sent, 0)) for _ in range(2)] == [(sent, 1)] * 2
     with pytest.raises(journals.ReplacedError):
@@ -86,7 +87,7 @@ def test_a_journal_does_not_begin_again_and_a_repeated_save_counts():
 def test_a_lock_without_an_open_receipt_ends(has_closed_receipt):
     console = small_console()
     if has_closed_receipt:
-        run(running.start(console.store, job("a")))
+        run(stored_changes.lock(console.store, job("a")))
         run(running.finish(console.store, job("a")))
     run(older_start(console.store, job("a")))
     run(console.store.create(journals.path(APP, 1), Journal(id="a", step="watching")))
@@ -97,10 +98,10 @@ def test_a_lock_without_an_open_receipt_ends(has_closed_receipt):
 def test_the_last_ends_are_kept_and_a_canary_outlasts_them():
     console, names = small_console(), [str(number) for number in range(receipts.KEPT + 3)]
     canary = job("canary", do="deploy", release=2, canary={"share": 10, "promote": "manual", "compare": 0, "url": ""})
-    run(running.start(store := console.store, canary))
+    run(stored_changes.lock(store := console.store, canary))
     run(journals.begin(store, canary, Journal(id="canary", step="canary", canary={"stage": "waiting"})))
     for name in names:
-        assert run(running.start_beside(store, job(name)))
+        assert run(stored_changes.lock(store, job(name), beside=True))
         run(end(store, name))
     found = [run(stream.of_job(console, APP, name)) for name in names]
     assert [each and each.list[-1]["text"] for each in found] == [None] * 3 + names[3:]
@@ -110,11 +111,11 @@ def test_the_last_ends_are_kept_and_a_canary_outlasts_them():
 
 def test_a_follower_without_an_id_stays_with_its_change():
     async def follow(console):
-        await running.start(store := console.store, job("a"))
+        await stored_changes.lock(store := console.store, job("a"))
         await journals.begin(store, job("a"), Journal(id="a", step="new", events=[{"n": 1}]))
         await anext(events := stream.events(console, APP, 1))
         await end(store, "a")
-        await running.start(store, job("b"))
+        await stored_changes.lock(store, job("b"))
         await end(store, "b")
         return [each["text"] async for each in events]
 
@@ -130,8 +131,8 @@ def test_a_wrong_id_has_no_events(job_id):
 def test_a_record_that_never_got_the_lock_is_shown_as_not_started():
     store = small_console().store
     for name in ("just ended", "refused", "a"):
-        run(history.create(store, APP, Release(release=1, id=name, by="dev1")))
+        run(stored_changes.add_release(store, APP, Release(release=1, id=name, by="dev1")))
     found = run(history.latest(store, APP))
     run(history.change(store, APP, 1, result="live"))
-    run(running.start(store, job("a")))
+    run(stored_changes.lock(store, job("a")))
     assert [each.result for each in run(history.shown(store, APP, found))] == ["", "not started", ""]

@@ -5,6 +5,7 @@ import asyncio
 import pytest
 from releases import files
 from samples.release_documents import spec_of
+from stand_ins import stored_changes
 from stand_ins.planning_console import APP, Planning, file, lines
 from stand_ins.small_console import serving, token_of
 
@@ -21,7 +22,11 @@ SAME = {"image": "image:1", "command": "serve", "port": 7000}
 def old_release(platform, number, sent):
     version = platform.put(sent | {"labels": {"UTOPIA_RELEASE": str(number)}})
     known = {"image": "image:1", "routes": ["cart.example.com"], "file_instances": 1, "result": LIVE}
-    run(history.create(platform.console.store, APP, Release(release=number, id="", by="a", version=version, **known)))
+    run(
+        stored_changes.add_release(
+            platform.console.store, APP, Release(release=number, id="", by="a", version=version, **known)
+        )
+    )
 
 
 def test_fields_of_other_versions():

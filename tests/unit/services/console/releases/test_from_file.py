@@ -14,8 +14,9 @@ from services.console.releases.draft import Draft
 from services.console.releases.request import Request
 
 
-def deploy(file: str, known: Any, **more: Any) -> Draft:
-    return from_file.deploy(Request(do="deploy", file=file, **more), known, SETTINGS)
+def deploy(file: str, known: Any, host: str = "", **more: Any) -> Draft:
+    request = Request(do="deploy", file=file, **more)
+    return from_file.drafted(request, known, from_file.wanted(request, known, SETTINGS), host)
 
 
 def shown(draft: Draft) -> list[str]:
@@ -149,7 +150,7 @@ HOSTS = [
 
 @pytest.mark.parametrize(("file", "known", "host"), [case[1:] for case in HOSTS], ids=[case[0] for case in HOSTS])
 def test_data_stays_on_its_host(file: str, known: Any, host: str) -> None:
-    draft = from_file.deploy(Request(do="deploy", file=file), known, SETTINGS, "agent-1")
+    draft = deploy(file, known, "agent-1")
     assert draft.definition is not None
     assert draft.definition["constraints"] == [["hostname", "IS", host]]
 

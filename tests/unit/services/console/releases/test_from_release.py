@@ -8,6 +8,7 @@ import pytest
 from samples.release_documents import FILE, SETTINGS, V1, V2, facts, released, sent
 
 from services.console.errors import ConsoleError
+from services.console.records import specs
 from services.console.releases import from_file, from_release
 from services.console.releases.request import Request
 
@@ -19,6 +20,11 @@ HISTORY = [
     ([1], {}, None),
     ([1, 2], {1: {"result": "stopped"}}, None),
 ]
+
+
+def rollback(request, known, release, definition):
+    spec = from_release.wanted(request, known, release, specs.released(known.app, release, definition))
+    return from_release.drafted(request, known, release, spec, "")
 
 
 @pytest.mark.parametrize(("numbers", "fields", "expected"), HISTORY)
@@ -40,7 +46,7 @@ def test_an_unknown_release_lists_the_others() -> None:
 def test_the_number_of_instances_stays() -> None:
     old = released(1, FILE + "routes: [old.example.com]", version=V1, at=0.0)
     new = released(2, NEWER, version=V2, at=3 * 86400.0)
-    draft = from_release.rollback(Request(do="rollback"), facts(sent(NEWER) | {"instances": 6}, new, old), old, sent())
+    draft = rollback(Request(do="rollback"), facts(sent(NEWER) | {"instances": 6}, new, old), old, sent())
     assert draft.title == "release 2 -> 3, a copy of release 1 (was live for 3 days)"
     assert [f"{change.name}: {change.text}" for change in draft.changes] == [
         "image: 1.5.0 -> 1.4.2",
@@ -52,17 +58,18 @@ def test_the_number_of_instances_stays() -> None:
     assert draft.definition["instances"] == 6
     assert draft.release["copy_of"] == 1
     later = facts(draft.definition, released(3, **draft.release), new, old)  # the same file again: nothing to change
-    again = from_file.deploy(Request(do="deploy", file=FILE + "routes: [old.example.com]"), later, SETTINGS)
+    request = Request(do="deploy", file=FILE + "routes: [old.example.com]")
+    again = from_file.drafted(request, later, from_file.wanted(request, later, SETTINGS), "")
     assert [change.name for change in again.changes] == ["instances"]
 
 
 def test_only_the_image() -> None:
     old, new = released(1), released(2, NEWER + "routes: [new.example.com]")
-    draft = from_release.rollback(Request(do="rollback", only="image"), facts(sent(NEWER), new, old), old, sent())
+    draft = rollback(Request(do="rollback", only="image"), facts(sent(NEWER), new, old), old, sent())
     assert [change.name for change in draft.changes] == ["image", "instances"]
     assert draft.routes == ["new.example.com"]
 
 
 def test_marathon_has_dropped_the_definition() -> None:
     with pytest.raises(ConsoleError, match="no longer has the definition of release 1"):
-        from_release.rollback(Request(do="rollback"), facts(sent(), released(2)), released(1, spec=None), None)
+        rollback(Request(do="rollback"), facts(sent(), released(2)), released(1, spec=None), None)

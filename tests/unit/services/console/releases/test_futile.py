@@ -4,7 +4,7 @@ import asyncio
 from dataclasses import replace
 
 import pytest
-from stand_ins import database_console
+from stand_ins import database_console, stored_changes
 from stand_ins.planning_console import APP, Planning
 
 from services.console.errors import ConsoleError, Exit
@@ -90,7 +90,7 @@ def test_it_can_return_to_data_on_another_host(console, folder):
 
 
 def test_a_restart_can_wait_for_a_restore(console, folder):
-    asyncio.run(running.start(console.store, Job(id="j", app=DB.id, do="restore", release=3, by="dev2", at=0)))
+    asyncio.run(stored_changes.lock(console.store, Job(id="j", app=DB.id, do="restore", release=3, by="dev2", at=0)))
     assert refusal(console, STARTS["restart"]).status == Exit.IN_PROGRESS
 
 

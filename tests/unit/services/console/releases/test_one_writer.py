@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 from samples.release_documents import FILE, V1, V2, released, sent
+from stand_ins import stored_changes
 from stand_ins.shop_console import Answers
 from stand_ins.small_console import small_console
 
 from services.console.errors import ConsoleError, Exit
-from services.console.records import history
 from services.console.releases import plan
 from services.console.releases.request import Request
 
@@ -27,7 +27,7 @@ async def planned(file, instances, asked):
     }
     console = replace(small_console(), marathon=Answers(answers), router=Answers({"/api/services": {}}))
     for number, text, version in ((1, DATA, V1), (2, file, V2)):
-        await history.create(
+        await stored_changes.add_release(
             console.store, "shop/cart", released(number, text, host="agent-1", version=version, file_instances=1)
         )
     return await plan.make(console, "shop/cart", asked)

@@ -9,14 +9,15 @@ from typing import Any
 import orjson
 import pytest
 from samples.release_documents import FILE, released, spec_of
-from services.console.releases.recorder import Recorder
+from stand_ins import stored_changes
 from stand_ins.simulated_runs import Platform
 
-from services.console.platform import marathon
 from services.console.platform.service import Answer
-from services.console.records import history
+from services.console.records import journals, steps
 from services.console.records.documents import Job, Journal
 from services.console.releases import release_command
+from services.console.releases.first_journal import first_journal
+from services.console.rollout.machine import Machine
 
 WITH_COMMAND = f"{FILE}release: {{command: ./migrate --all, timeout: 5m, memory: 512}}\n"
 RUN = "release-2-0123abcd"
@@ -28,16 +29,16 @@ class Deploying(Platform):
         spec = spec_of(WITH_COMMAND)
         fields: dict[str, Any] = {"by": "dev1", "at": 1.0, "base": "1", "previous": 1}
         self.job = Job(id="0123abcd" * 4, app="shop/cart", do=do, release=2, definition=spec.definition(), **fields)
-        asyncio.run(history.create(self.console.store, "shop/cart", released(2, WITH_COMMAND, result="")))
-        asyncio.run(release_command.prepare(self.console, self.job, spec))
+        asyncio.run(stored_changes.add_release(self.console.store, "shop/cart", released(2, WITH_COMMAND, result="")))
+        if first := first_journal(self.job, spec):
+            asyncio.run(journals.begin(self.console.store, self.job, first))
 
     def check(self) -> Journal:
         async def once() -> Journal:
-            recorder = await Recorder.begin(self.console, self.job)
-            if recorder.journal.step == release_command.STEP:
-                app = await marathon.read(self.console.marathon, "/shop/cart")
-                await release_command.advance(self.console, recorder, app)
-            return recorder.journal
+            machine = await Machine.begin(self.console, self.job)
+            while machine.journal.step == steps.COMMAND and await machine.turn():
+                pass
+            return machine.journal
 
         return asyncio.run(once())
 
@@ -54,7 +55,7 @@ def test_it_runs_once_with_the_new_definition_and_shows_each_line_once() -> None
     platform = Deploying()
     task = platform.running()
     platform.sandboxes.write(task, b"one\n\x1b[32mtw", b"12:00:00.123 executor: subscribed\n10%\r100%\n")
-    assert platform.check().step == release_command.STEP
+    assert platform.check().step == steps.COMMAND
     platform.sandboxes.write(task, b"o\x1b[0m\nthree")
     platform.scheduler.end(RUN)
     journal = platform.check()

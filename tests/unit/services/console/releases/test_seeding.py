@@ -4,6 +4,7 @@ import asyncio
 from dataclasses import replace
 
 import pytest
+from stand_ins import stored_changes
 from stand_ins.planning_console import file
 from stand_ins.small_console import small_console
 
@@ -41,11 +42,13 @@ def test_the_second_push(before, then, now, expected):
         store, first = console.store, preview(before)
         job = Job(id="1", app=first.id, do="deploy", release=1, by="ana", at=1)
         record = Release(release=1, id="1", by="ana", at=1, spec=Spec(application=first).document())
-        await history.create(store, job.app, replace(record, version="1" if then == "sent by 0.4.0" else ""))
+        await stored_changes.add_release(
+            store, job.app, replace(record, version="1" if then == "sent by 0.4.0" else "")
+        )
         if then in ("succeeded", "emptied"):
             await seeding.succeeded(console, job)
         if then == "emptied":
-            await history.create(store, "shop/a-preview--pr-1", record)
+            await stored_changes.add_release(store, "shop/a-preview--pr-1", record)
             await history.change(store, "shop/a-preview--pr-1", 1, data_removed=2)
         assert await seeding.variables(console, job, replace(preview(now), preview=None)) == {}
         return await seeding.variables(console, replace(job, release=2), preview(now))

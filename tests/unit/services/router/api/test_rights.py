@@ -32,13 +32,13 @@ class Store:
     def __init__(self) -> None:
         self.rules = {"/bank/web": Rule("/bank/web", {"Acl": "hdr(host) -i bank.example"})}
 
-    async def save(self, rule: Rule) -> None:
+    async def save(self, rule: Rule, _ticket: str | None) -> None:
         self.rules[rule.app] = rule
 
     async def new_ticket(self) -> str:
         return "1"
 
-    async def delete(self, app: str) -> None:
+    async def delete(self, app: str, _ticket: str | None) -> None:
         self.rules.pop(app, None)
 
 

@@ -137,7 +137,7 @@ def test_a_group_or_an_answer(apps: list[Any], anything: Any) -> None:
         except InvalidDefinition as error:
             _check_answer(error)
         else:
-            assert parse.stored_tree(output.stored_groups(root), root.all_apps().values()) == root
+            assert all(parse.stored(output.stored(app)) == app for app in root.all_apps().values())
 
 
 def _check_answer(error: InvalidDefinition) -> None:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from services.scheduler.mesos.recordio import Decoder, RecordError, encode
+from services.scheduler.mesos.recordio import Decoder, RecordError
 
 RECORDS = [b'{"type":"HEARTBEAT"}', b"", b"line\nbreaks\n12\n", b"x" * 100_000]
-STREAM = b"".join(encode(record) for record in RECORDS)
+STREAM = b"".join(b"%d\n%b" % (len(record), record) for record in RECORDS)
 
 
 @pytest.mark.parametrize("size", [1, 2, 3, 7, 1000, len(STREAM)])

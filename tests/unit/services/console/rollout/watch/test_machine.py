@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from samples.release_documents import FILE, V1, V2, released, sent
-from services.console.releases.recorder import Recorder
+from stand_ins import stored_changes
 from stand_ins.shop_console import Answers, task
 from stand_ins.simulated_log_index import SimulatedLogIndex
 from stand_ins.small_console import small_console
@@ -16,10 +16,11 @@ from services.console.platform import edge, marathon, registries
 from services.console.platform.shared import Shared
 from services.console.records import history, running, spec, watches
 from services.console.records.documents import Job
-from services.console.releases import deployment, ends, plan, requests, stream
+from services.console.releases import ends, plan, requests, stream
 from services.console.releases.request import Request
 from services.console.rollout import observe
 from services.console.rollout.decide.forward import PROBES
+from services.console.rollout.machine import Machine
 from services.console.rollout.watch import decide, machine
 
 APP, PATH = "shop/cart", "/v2/apps/shop/cart"
@@ -56,7 +57,7 @@ class Platform:
         )
         self.store = self.console.store
         for record in (released(1), released(2, version=V2, image="example/cart:1.5.0", spec=None)):
-            asyncio.run(history.create(self.store, APP, record))
+            asyncio.run(stored_changes.add_release(self.store, APP, record))
         self.announced = asyncio.run(machine.begin(self.console, self.job, marathon.parse(self.app), LIVE_AT))
 
     def ends(self, message="Container exited with status 1", state="TASK_FAILED", version=V2):
@@ -138,7 +139,7 @@ def test_why_does_not_offer_the_release_that_crashed():
     platform = Platform(rolls_back=False)
     platform.ends()
     platform.at(12)
-    asyncio.run(history.create(platform.store, APP, released(3, version=V2)))
+    asyncio.run(stored_changes.add_release(platform.store, APP, released(3, version=V2)))
     platform.app.update(labels={"UTOPIA_RELEASE": "3"}, tasks=[])
     why = asyncio.run(reports.explanation(platform.console, APP))
     assert why["problems"][0]["next"][-1].endswith("return to release 1")
@@ -238,12 +239,10 @@ def test_a_release_that_no_edge_reaches_is_not_live(statuses, step, monkeypatch)
         console = replace(
             platform.console, settings=replace(platform.console.settings, edges=tuple(map(str, statuses)))
         )
-        recorder = await Recorder.begin(console, platform.job)
-        await recorder.save(step="watching", version=V2)
-        conducted = deployment.Deployment(console, recorder)
+        conducted = await stored_changes.machine_at(console, platform.job, "watching", version=V2)
         for _ in range(PROBES):
             await conducted.advance()
-        return recorder.journal
+        return conducted.journal
 
     async def visited(_settings, url, _app, failing):
         assert failing == tuple(str(each) for each in statuses if each != 200)
@@ -297,7 +296,7 @@ def test_scaling_just_before_the_rollback_does_not_prevent_it(monkeypatch):
 
 def test_a_release_that_never_started_does_not_excuse_failed_requests():
     platform = Platform()
-    asyncio.run(history.create(platform.store, APP, released(3, version="", result="not started")))
+    asyncio.run(stored_changes.add_release(platform.store, APP, released(3, version="", result="not started")))
     platform.requests(2, 0, 80)
     assert platform.at(30).result == "failed"
 
@@ -338,7 +337,9 @@ def test_a_plan_without_a_change_has_the_watch_until_the_verdict(monkeypatch):
 @pytest.mark.parametrize(("result", "failed_as"), [("rolled back", 3), ("live", None), ("stopped", None)])
 def test_a_plan_names_the_release_that_failed_with_its_image(result, failed_as, monkeypatch):
     platform, version = Platform(), f"bad@sha256:{'0' * 64}"
-    asyncio.run(history.create(platform.store, APP, released(3, image=f"example/cart:{version}", result=result)))
+    asyncio.run(
+        stored_changes.add_release(platform.store, APP, released(3, image=f"example/cart:{version}", result=result))
+    )
     assert planned(platform, FILE.replace("1.4.2", version), monkeypatch)["failed_as"] == failed_as
 
 
@@ -353,13 +354,14 @@ def test_a_rollback_names_the_outage(versions, text, failure):
     platform.console.marathon.documents["/v2/deployments/roll"] = {"version": V1, "deploymentId": "back"}
 
     async def conduct():
-        recorder = await Recorder.begin(platform.console, platform.job)
-        await recorder.save(step="reverting", version=V2, failure=failure)
-        await deployment.Deployment(platform.console, recorder).advance()
+        first = await stored_changes.machine_at(
+            platform.console, platform.job, "reverting", version=V2, failure=failure
+        )
+        await first.advance()
         platform.app.update(deployments=[], labels={"UTOPIA_RELEASE": "1"})
-        recorder = await Recorder.begin(platform.console, platform.job)
-        await deployment.Deployment(platform.console, recorder).advance()
-        return recorder.journal.end
+        second = await Machine.begin(platform.console, platform.job)
+        await second.advance()
+        return second.journal.end
 
     result, _, left = asyncio.run(conduct())["text"].partition(", but with ")
     assert result.partition(" of up to ")[0] == f"rolled back, release 1 {text}"
@@ -382,8 +384,8 @@ def test_why_has_the_cause_of_a_release_that_never_was_live():
     platform = Platform(watch=0)
 
     async def fail():
-        recorder = await Recorder.begin(platform.console, platform.job)
-        await recorder.end("rolled back", ends.rolled_back(platform.job, "the image has no such program", ""))
+        end = ends.rolled_back(platform.job, "the image has no such program", "")
+        await stored_changes.end_change(platform.console, platform.job, "rolled back", end)
         return await reports.explanation(platform.console, APP)
 
     (note,) = asyncio.run(fail())["notes"]

@@ -1,1 +1,0 @@
-"""What only older releases need of `services.agent`."""
