@@ -22,7 +22,6 @@ from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.older import machines as older_machines
 
 BOOT = "/usr/local/sbin/boot-machine"  # the command of a machine, which packaging/image/container.sh writes
-SETTINGS = ("base", "memory", "cpus", "publish")
 _CAPABILITIES = (
     "SYS_ADMIN",
     "NET_ADMIN",

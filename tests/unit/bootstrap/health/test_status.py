@@ -412,7 +412,7 @@ SICK = status.Status(
 
 def test_screen(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     monkeypatch.setattr(status, "ask", lambda cluster: SICK)
-    assert command.run(argparse.Namespace(env="small"), Report()) == ExitStatus.UNHEALTHY
+    assert command.run(argparse.Namespace(env="small", all=False), Report()) == ExitStatus.UNHEALTHY
     assert [line.rstrip() for line in capsys.readouterr().out.splitlines()] == [
         "ROLE       NODE       STATE   DETAIL",
         "base       control-1  ok      SSH",
@@ -431,13 +431,13 @@ def test_screen(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[s
 def test_screen_of_a_healthy_environment(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     well = status.Status("small", SICK.found[:1], 0.5)
     monkeypatch.setattr(status, "ask", lambda cluster: well)
-    assert command.run(argparse.Namespace(env="small"), Report()) == ExitStatus.OK
+    assert command.run(argparse.Namespace(env="small", all=False), Report()) == ExitStatus.OK
     assert capsys.readouterr().out.splitlines()[-1] == "small: healthy (0.5 s)"
 
 
 def test_json(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     monkeypatch.setattr(status, "ask", lambda cluster: SICK)
-    assert command.run(argparse.Namespace(env="small"), Report(as_json=True)) == ExitStatus.UNHEALTHY
+    assert command.run(argparse.Namespace(env="small", all=False), Report(as_json=True)) == ExitStatus.UNHEALTHY
     document = json.loads(capsys.readouterr().out)
     assert document["healthy"] is False
     assert document["found"][1] == {

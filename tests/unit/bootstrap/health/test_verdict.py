@@ -19,7 +19,11 @@ from bootstrap.topology import config
 def run(monkeypatch, capsys):
     cluster = config.load("small")
     monkeypatch.setattr(config, "load", lambda _: cluster)
-    for name in ("health._without_login.log_in_or_go_direct", "operations.address.follow", "cli._fresh.ensure"):
+    for name in (
+        "health.older.without_login.log_in_or_go_direct",
+        "operations.address.follow",
+        "cli.shared.fresh.ensure",
+    ):
         monkeypatch.setattr(f"bootstrap.{name}", lambda *_: None)
 
     def shown(found, *, as_json=False, every=False):

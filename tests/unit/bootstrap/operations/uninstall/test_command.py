@@ -164,7 +164,11 @@ def test_destroy_leaves_the_hosts_and_points_here(lab):
 @pytest.fixture
 def ask_status(lab, monkeypatch):
     """Run `bootstrap status` with fixed answers of the services."""
-    for name in ("health._without_login.log_in_or_go_direct", "operations.address.follow", "cli._fresh.ensure"):
+    for name in (
+        "health.older.without_login.log_in_or_go_direct",
+        "operations.address.follow",
+        "cli.shared.fresh.ensure",
+    ):
         monkeypatch.setattr(f"bootstrap.{name}", lambda *_: None)
 
     def ask(*options, zookeeper="failed"):
