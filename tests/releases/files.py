@@ -7,13 +7,18 @@ from pathlib import Path
 from typing import Any
 
 FOLDER = Path(__file__).parent / "records"
+INTERFACES = ("names", "command-lines", "sequences")  # only the latest release has these; the others are stored data
 WIDTH = 160
 DEEPEST = 4  # below this level, a value is one line: a node, an application
 
 
-def versions(name: str = "names") -> list[str]:
+def versions(name: str = "settings") -> list[str]:
     """Return the releases that have this record."""
     return sorted(path.parent.name for path in FOLDER.glob(f"*/{name}.json"))
+
+
+def latest() -> str:
+    return versions()[-1]
 
 
 def read(version: str, name: str) -> Any:

@@ -1,80 +1,57 @@
-"""Record what a release offers and stores, in records/VERSION. The tests of this folder compare today's code with it.
+"""Record what this checkout offers and stores, as a release: `.venv/bin/python tests/releases/record.py`.
 
-    RELEASE/.venv/bin/python tests/releases/record.py RELEASE VERSION
-
-RELEASE is a checkout of the release; for a new release, this one. The probes run with its code, not with today's.
-Record a release again only after you have extended a probe. Never edit a record.
-`--only NAME` adds that file to the record of a release that lacks it.
+The record replaces the interfaces of the release before. Its stored data stays. Never edit a record.
 """
 
-from __future__ import annotations
-
-import argparse
 import sys
 from pathlib import Path
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+from releases import abbreviations, files
+from releases.probes import (
+    command_lines,
+    commands,
+    declared,
+    developers,
+    marathon,
+    ongoing,
+    project,
+    settings,
+    state_folder,
+)
+from releases.replay import recording, replaying
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("release", type=Path)
-    parser.add_argument("version")
-    parser.add_argument("--only", choices=["project", "sequences"])
-    options = parser.parse_args()
-    if not (options.release / "bootstrap" / "cli").is_dir():
-        parser.error(f"{options.release} is not a checkout of a release")
-    sys.dont_write_bytecode = True
-    sys.path[:1] = [str(options.release.resolve()), str(Path(__file__).resolve().parents[1])]
-    from releases import abbreviations, files
-    from releases.probes import (
-        command_lines,
-        commands,
-        declared,
-        developers,
-        marathon,
-        ongoing,
-        project,
-        python,
-        settings,
-        state_folder,
-    )
+from bootstrap import __version__
 
-    number = tuple(map(int, options.version.split(".")))
-    if options.only == "sequences":
-        _record_sequences(options.version)
-        return
-    if number >= (0, 4):
-        stored, seen = project.story()
-        own = {group: sorted(found) for group, found in sorted(seen.items())}
-        files.write(options.version, "project", {"stored": stored, "answers": project.answers(stored), "names": own})
-    if options.only:
-        return
-    accepted = settings.accepted()
-    stories = {"marathon": marathon, **({"developers": developers} if declared.has("utopia") else {})}
-    if number >= (0, 4):
-        stories["ongoing"] = ongoing
+
+def record() -> dict:
+    """Return each document of the record, by name."""
+    stored, seen = project.story()
+    found = {"project": {"stored": stored, "answers": project.answers(stored), "names": _sorted(seen)}}
+    found["settings"] = accepted = settings.accepted()
     names = declared.names() | commands.names(accepted["topologies"])
-    for name, probe in stories.items():
+    for name, probe in {"marathon": marathon, "developers": developers, "ongoing": ongoing}.items():
         stored, seen = probe.story()
         names |= seen
-        files.write(options.version, name, {"stored": stored, "answers": probe.answers(stored)})
+        found[name] = {"stored": stored, "answers": probe.answers(stored)}
     stored = state_folder.story(accepted["topologies"]["small"])
-    files.write(options.version, "state-folder", {"stored": stored, "answers": state_folder.answers(stored)})
-    files.write(options.version, "settings", accepted)
-    if number[:2] <= (0, 5):  # later releases offer no further Python names: docs/reference/interfaces.md
-        files.write(options.version, "python", python.offered())
-        files.write(options.version, "packaging", python.packaged())
-    files.write(options.version, "command-lines", command_lines.accepted())
-    files.write(options.version, "names", {group: sorted(found) for group, found in sorted(names.items())})
+    found["state-folder"] = {"stored": stored, "answers": state_folder.answers(stored)}
+    found["command-lines"], found["names"] = command_lines.accepted(), _sorted(names)
+    return found | {"sequences": recording.record(found["names"])}
+
+
+def _sorted(names: dict) -> dict:
+    return {group: sorted(found) for group, found in sorted(names.items())}
+
+
+def main() -> None:
+    documents = record()
+    for name in files.INTERFACES:
+        (files.FOLDER / files.latest() / f"{name}.json").unlink()
+    for name, document in documents.items():
+        files.write(__version__, name, document)
     abbreviations.TABLE.write_text(abbreviations.table())
-    if number >= (0, 4):
-        _record_sequences(options.version)
-
-
-def _record_sequences(version: str) -> None:
-    from releases import files
-    from releases.replay import recording
-
-    files.write(version, "sequences", recording.record(version))
+    replaying.ACCEPTED.write_text(replaying.ACCEPTED.read_text().partition("\n\n")[0] + "\n\n[]\n")
 
 
 if __name__ == "__main__":

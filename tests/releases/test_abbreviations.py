@@ -1,4 +1,4 @@
-"""Test that each abbreviation of a release still means the same option."""
+"""Test that each abbreviation that the latest release accepts still means the same option."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from functools import cache
 from typing import Any
 
 import pytest
-from releases import abbreviations, files
+from releases import abbreviations
 
 import bootstrap.base.errors
 import bootstrap.cli
@@ -29,7 +29,7 @@ def _stop_at_the_option(monkeypatch: pytest.MonkeyPatch) -> None:
     def values(parser: argparse.ArgumentParser, action: argparse.Action, words: list[str]) -> Any:
         if not action.option_strings:
             return real(parser, action, words)
-        raise ReachedError(*(abbreviations.DECLARED.get(name, name) for name in action.option_strings))
+        raise ReachedError(*action.option_strings)
 
     monkeypatch.setattr(argparse.ArgumentParser, "_get_values", values)
 
@@ -51,12 +51,11 @@ def _meaning(parser: argparse.ArgumentParser, *words: str) -> tuple[str, ...]:
     return ()
 
 
-@pytest.mark.parametrize("version", files.versions())
-def test_every_abbreviation_keeps_its_meaning(version: str) -> None:
+def test_every_abbreviation_keeps_its_meaning() -> None:
     changed = []
-    for command, spellings in abbreviations.accepted(version).items():
+    for command, lengths in abbreviations.kept().items():
         parser, before = _parser(command)
-        for word, option in spellings.items():
+        for word, option in ((each[:end], each) for each in lengths for end in range(lengths[each], len(each) + 1)):
             found = _meaning(parser, *before, word, "1", "2")
             if option not in found and (command, word) not in BY_VALUE:
                 changed.append(f"{command} {word} was {option}: {found}")
@@ -73,5 +72,5 @@ def test_a_new_option_needs_no_entry() -> None:
     assert "ambiguous" in _meaning(parser, "--who", "1")[0]
 
 
-def test_the_table_has_all_releases() -> None:
+def test_the_table_has_the_latest_release() -> None:
     assert abbreviations.TABLE.read_text() == abbreviations.table()

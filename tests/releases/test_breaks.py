@@ -1,4 +1,4 @@
-"""Test the warnings about breaks, and the changelog's ways back, with `utopia`, console and scheduler."""
+"""Test the warnings about breaks, with `utopia`, console and scheduler."""
 
 from __future__ import annotations
 
@@ -7,9 +7,7 @@ import contextlib
 from pathlib import Path
 
 import pytest
-from releases import files
 from releases.probes import developers, ongoing
-from releases.replay import replaying
 
 FILE = developers.FILE + "update: {watch: 0}\n"
 JOB = "secrets: [TOKEN]\njobs: {bill: {schedule: '0 3 29 2 *', command: ./bill}}\n"
@@ -62,37 +60,3 @@ def test_allow_has_a_warning_while_an_agent_is_open(closed, warns, capsys, monke
                 assert ("`edge.allow` does not keep" in (await utopia(words))[0]) == warns, words
 
     asyncio.run(story())
-
-
-# The changelog's ways back from 0.5.0: a sequence of 0.4.0, and its first steps with them.
-WAYS_BACK = {
-    "compose with two ports": [
-        "cd shop && utopia init && sed -i '/^private:/d' api.utopia.yaml",
-        "utopia deploy --all",
-    ],
-    "one host": ["bootstrap init prod --host root@10.20.0.10 && sed -i '/ssh_only/d' prod/cluster.yaml"],
-    "wrapper that adds -a": [
-        "utopia deploy -f pay/utopia.yaml",
-        "utopia database connect pay/db",
-        "utopia forward pay/db 0:5432",
-    ],
-    "script at a terminal": ["utopia deploy", "utopia restart", "utopia restart --yes"],
-    "env file": [
-        "cd cart && utopia init --config .env && sed -i '/^secrets:/d; s/^memory:.*/memory: 64/' utopia.yaml",
-        "utopia config import .env --except MAIL_PASSWORD",
-        "utopia deploy",
-    ],
-}
-
-
-def test_the_ways_back_from_0_5_give_the_results_of_0_4():
-    record, sequences = files.read("0.4.0", "sequences"), {}
-    for name, lines in WAYS_BACK.items():
-        steps = [step | {"run": line} for step, line in zip(record["sequences"][name]["steps"], lines, strict=False)]
-        sequences[name] = record["sequences"][name] | {"steps": steps}
-    changelog = (replaying.TESTS.parent / "CHANGELOG.md").read_text()
-    table = changelog.partition("### Breaks in 0.5.0")[2].partition("\n#")[0]
-    breaks = [each for each in replaying.accepted() if each["changelog"] in table]
-    assert len(breaks) == table.count("\n| ") - 1
-    found = replaying.replay({"0.4.0": record | {"sequences": sequences}})
-    assert replaying.unaccepted(found, [each for each in replaying.accepted() if each not in breaks]) == []

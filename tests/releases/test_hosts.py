@@ -4,12 +4,12 @@ import runpy
 import subprocess
 
 import pytest
-from labs.older_release import COMMITS
+from labs.released import COMMITS
 
 from bootstrap.base import paths
 
 
-@pytest.mark.release
+@pytest.mark.nightly
 @pytest.mark.parametrize("commit", [*COMMITS.values(), "HEAD"])
 def test_a_host_of_any_release_counts_as_set_up(commit):
     """Otherwise an upgrade notes our own users as the owner's, and `bootstrap uninstall` leaves them."""

@@ -47,9 +47,8 @@ def test_json_may_only_grow(then, now, expected):
     assert _between("json", then, now) == expected
 
 
-@pytest.mark.parametrize("version", files.versions("sequences"))
-def test_the_loss_of_any_part_of_any_recorded_result_is_found(version):
-    for steps in files.read(version, "sequences")["results"].values():
+def test_the_loss_of_any_part_of_any_recorded_result_is_found():
+    for steps in files.read(files.latest(), "sequences")["results"].values():
         for result in steps.values():
             assert not list(differences.between(result, result))
             for lost in result:
@@ -58,16 +57,16 @@ def test_the_loss_of_any_part_of_any_recorded_result_is_found(version):
 
 
 def test_an_accepted_line_must_match_a_whole_difference():
-    entries = [{"lines": "0.4.0 a, …: status was 0, is 2\n0.4.0 b\n"}]
-    found = [f"0.{minor}.0 a, step 1: status was 0, is {now}" for minor, now in ((4, 2), (4, 24), (5, 2))]
+    entries = [{"lines": "a, …: status was 0, is 2\nb\n"}]
+    found = [f"{name}, step 1: status was 0, is {now}" for name, now in (("a", 2), ("a", 24), ("ca", 2))]
     assert replaying.unaccepted(found, entries) == found[1:]
-    assert replaying.stale(found, entries) == ["0.4.0 b"]
+    assert replaying.stale(found, entries) == ["b"]
 
 
 def test_each_documented_command_needs_a_step_or_a_reason(tmp_path):
     page = "    $ utopia init && utopia deploy \\\n --all  # not --wait\nRun `bootstrap node drain a --env prod`.\n"
     (tmp_path / "README.md").write_text(page + "cat a | utopia job run -- psql -q\n")
-    names, left_out = files.read("0.5.0", "names"), {"hosts": ["bootstrap node"]}
+    names, left_out = files.read(files.latest(), "names"), {"hosts": ["bootstrap node"]}
     steps = [{"run": "utopia init --yes && utopia deploy"}, {"run": "utopia job list"}]
     with pytest.raises(LookupError, match=r":\n  utopia deploy --all\n  utopia job run$"):
         documented.coverage(tmp_path, names, {"first": {"steps": steps}}, left_out)

@@ -7,6 +7,7 @@ import re
 from typing import Any
 
 import pytest
+from labs.released import COMMITS
 from releases import files
 from releases.comparing import losses
 from releases.probes import developers, marathon, ongoing, platform, project, state_folder
@@ -46,8 +47,12 @@ def test_the_answers_are_the_same(version: str, name: str) -> None:
 @pytest.mark.parametrize("name", sorted({file.stem for file in files.FOLDER.glob("*/*.json")}))
 def test_no_later_release_lacks_a_record(name):
     recorded = files.versions(name)
-    due = [version for version in files.versions() if name not in ("python", "packaging") or version < "0.6"]
-    assert recorded == due[-len(recorded) :]  # later releases offer no further Python names
+    due = [files.latest()] if name in files.INTERFACES else files.versions()[-len(recorded) :]
+    assert recorded == due
+
+
+def test_each_release_has_its_stored_data():
+    assert files.versions("marathon")[: len(COMMITS)] == list(COMMITS)
 
 
 def test_instances_of_the_first_release_that_the_second_stored_again() -> None:

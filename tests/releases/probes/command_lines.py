@@ -12,7 +12,9 @@ from functools import cache
 from unittest import mock
 
 from releases.probes import laptop
-from releases.probes.declared import has, module
+
+import bootstrap.cli
+import utopia.cli
 
 _VALUES = (("local", "small"), ("1", "2"), ("1m", "2m"), ("A=1", "B=2"), ("a/b", "a/c"))  # one fits each type
 _REACHED = 99  # exit status
@@ -20,10 +22,7 @@ _REACHED = 99  # exit status
 
 def accepted() -> dict[str, list[str]]:
     """Return the accepted ends of lines, by their start."""
-    cli = module("bootstrap.cli")
-    parsers = [cli.parsers()[0] if hasattr(cli, "parsers") else cli.make_parser()]
-    if has("utopia"):
-        parsers += map(module("utopia.cli").parser_of, module("utopia.cli").command_names())
+    parsers = [bootstrap.cli.parsers()[0], *map(utopia.cli.parser_of, utopia.cli.command_names())]
     with without_work() as accepts:
         return {
             start: [end for end in ("", *_ends(parser)) if accepts(f"{start} {end}")]
@@ -44,13 +43,13 @@ def without_work() -> Iterator[Callable[[str], bool]]:
             except SystemExit:
                 return False
 
-    programs = {name: module(f"{name}.cli") for name in ("bootstrap", "utopia") if has(name)}
+    programs = {"bootstrap": bootstrap.cli, "utopia": utopia.cli}
     with laptop.home(), mock.patch("signal.signal"), contextlib.ExitStack() as patches:
         for cli in programs.values():
             for command in cli.command_names():
                 patches.enter_context(mock.patch(f"{cli.__name__}.{command}.run", lambda *_: _REACHED))
-        if cli := programs.get("utopia"):  # building its parsers would take most of the time
-            patches.enter_context(mock.patch.object(cli, "parser_of", cache(cli.parser_of)))
+        # Building the parsers would take most of the time.
+        patches.enter_context(mock.patch.object(utopia.cli, "parser_of", cache(utopia.cli.parser_of)))
         yield accepts
 
 

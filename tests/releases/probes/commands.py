@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import dataclasses
+import importlib
 import inspect
 import types
 import typing
@@ -12,7 +13,6 @@ from typing import Any
 
 from releases.comparing import Names, keys
 from releases.probes import laptop
-from releases.probes.declared import module
 
 from bootstrap import cli
 
@@ -23,10 +23,10 @@ COMMANDS = (
 )
 # These commands need machines. An example of their result prints the keys.
 RESULTS = {
-    "status": ("Status", "bootstrap.health.status", "bootstrap.status"),
-    "cluster": ("Outcome", "bootstrap.phases.execute", "bootstrap.execute"),
-    "verify": ("Verdict", "bootstrap.contracts.verdict", "bootstrap.verify"),
-    "preflight": ("HostFinding|Finding", "bootstrap.preflight.finding"),
+    "status": ("Status", "bootstrap.health.status"),
+    "cluster": ("Outcome", "bootstrap.phases.execute"),
+    "verify": ("Verdict", "bootstrap.contracts.verdict"),
+    "preflight": ("HostFinding", "bootstrap.preflight.finding"),
     "backup": ("Backup", "bootstrap.backups"),
     "backup verify": ("Proof", "bootstrap.backups"),
     "restore": ("Restored", "bootstrap.backups"),
@@ -44,12 +44,11 @@ def names(topologies: Mapping[str, Any]) -> Names:
         for words in COMMANDS:
             status, (document,) = laptop.run(cli.main, words)
             found[f"bootstrap {words} --json"] = {f"exit status {status}", *keys(document, nodes)}
-    for command, (kind, *places) in RESULTS.items():
-        known = vars(module(*places))
-        result = _example(next(known[name] for name in kind.split("|") if name in known))
+    for command, (kind, place) in RESULTS.items():
+        result = _example(getattr(importlib.import_module(place), kind))
         found[f"result of bootstrap {command} --json"] = keys(result.as_json(), {"x"})
     for command in PRINTING:
-        source = ast.parse(inspect.getsource(module(f"bootstrap.cli.{command}")))
+        source = ast.parse(inspect.getsource(importlib.import_module(f"bootstrap.cli.{command}")))
         calls = [
             node for node in ast.walk(source) if isinstance(node, ast.Call) and ast.unparse(node.func) == "report.json"
         ]

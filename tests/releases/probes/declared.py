@@ -14,40 +14,33 @@ from releases.comparing import Names
 
 import bootstrap
 from bootstrap import cli
+from bootstrap.base.errors import ExitStatus
+from bootstrap.topology.rules.drivers import DRIVERS
+from services.exporter.sources import containers
+from services.scheduler.__main__ import Status
+from services.scheduler.api.routes import ROUTES
+from utopia import cli as utopia_cli
+from utopia.base.errors import Exit
 
 ROOT = Path(bootstrap.__file__).parents[1]
 
 
-def has(name: str) -> bool:
-    """Return whether the release has this module."""
-    path = ROOT.joinpath(*name.split("."))
-    return (path / "__init__.py").exists() or path.with_suffix(".py").exists()
-
-
-def module(*names: str) -> Any:
-    """Import a module that has moved. The newest name comes first."""
-    return importlib.import_module(next(filter(has, names), names[0]))
-
-
 def names() -> Names:
-    found = _options(cli.parsers()[0] if hasattr(cli, "parsers") else cli.make_parser(), "bootstrap")
+    found = _options(cli.parsers()[0], "bootstrap")
     statuses = {
-        "bootstrap": module("bootstrap.base.errors", "bootstrap.errors").ExitStatus,
-        "utopia-scheduler": module("services.scheduler.__main__").Status,
+        "bootstrap": ExitStatus,
+        "utopia-scheduler": Status,
+        "utopia": Exit,
     }
-    if has("utopia"):
-        statuses["utopia"] = module("utopia.errors").Exit
-        for name in module("utopia.cli").command_names():
-            found |= _options(module("utopia.cli").parser_of(name), f"utopia {name}")
+    for name in utopia_cli.command_names():
+        found |= _options(utopia_cli.parser_of(name), f"utopia {name}")
     for program, kind in statuses.items():
         found[f"exit statuses of {program}"] = {f"{int(number)} {name}" for name, number in kind.__members__.items()}
-    routes = module("services.scheduler.api.routes").ROUTES
-    found["routes of the scheduler"] = {f"{method} {path.pattern}" for path, methods in routes for method in methods}
-    drivers = module("bootstrap.topology.rules.drivers", "bootstrap.checks.drivers").DRIVERS
-    found |= {f"settings of the driver {name}": set(known) for name, known in drivers.items()}
+    found["routes of the scheduler"] = {f"{method} {path.pattern}" for path, methods in ROUTES for method in methods}
+    found |= {f"settings of the driver {name}": set(known) for name, known in DRIVERS.items()}
     found["metrics of the exporter"] = _metrics_of_containers()
     for path in (ROOT / "services" / "exporter").rglob("[!_]*.py"):
-        known = vars(module(".".join(path.relative_to(ROOT).with_suffix("").parts)))
+        known = vars(importlib.import_module(".".join(path.relative_to(ROOT).with_suffix("").parts)))
         constants = {name: value for name, value in known.items() if name.isupper()}
         found["metrics of the exporter"] |= set(_metrics(ast.parse(path.read_text()), constants, ()))
     return found
@@ -67,10 +60,10 @@ def _options(parser: argparse.ArgumentParser, command: str) -> Names:
 
 
 def _metrics_of_containers() -> set[str]:
-    containers, metrics = module("services.exporter.sources.containers"), mock.Mock()
+    metrics = mock.Mock()
     totals, usage = containers.Totals(), containers.of_docker("/app", {})
     totals.add({"container": usage})
-    (getattr(containers, "_publish", None) or containers._tell)(metrics, totals, [usage])
+    containers._publish(metrics, totals, [usage])
     return {call.args[0] for call in metrics.method_calls}
 
 

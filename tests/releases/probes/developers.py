@@ -18,9 +18,23 @@ from unittest import mock
 from aiohttp import web
 from releases.comparing import Names, keys
 from releases.probes import laptop, settings
-from releases.probes.declared import ROOT, has, module
+from releases.probes.declared import ROOT
 from releases.probes.platform import Platform, routes_of, running, until
 from samples.self_signed import certificate
+
+from services.common.accounts import robots, tokens
+from services.common.accounts.accounts import Accounts
+from services.console import program
+from services.console import server as console_server
+from services.console.platform import context as platform_context
+from services.console.platform.service import Service
+from services.console.rollout import conductor
+from services.console.sets import conduct
+from services.console.state.store import Store
+from services.registry import garbage, server
+from utopia import cli as utopia_cli
+from utopia.model.definition import reading
+from utopia.model.definition.marathon import marathon
 
 PASSWORD = "only an example for tests"
 FILE = "name: cart\nteam: shop\nimage: example/cart:1\nport: 8080\nhealth: /health\nconfig: {CURRENCY: EUR}\n"
@@ -56,24 +70,20 @@ class Console:
 
     def __init__(self, platform: Platform, names: Names) -> None:
         self._platform, self._names = platform, names
-        self.store = module("services.console.state.store").Store(
-            lambda: platform.tree, module("services.console.program").ROOT
-        )
+        self.store = Store(lambda: platform.tree, program.ROOT)
 
     async def start(self, logins: Any = None, registry: Any = None, **more: Any) -> None:
         from stand_ins.simulated_log_index import SimulatedLogIndex
 
         platform, self.index = self._platform, SimulatedLogIndex()
         urls = (platform.marathon_url, platform.router_url, f"http://{platform.mesos.address}")
-        others = [module("services.console.platform.service").Service(url, (url,)) for url in urls]
+        others = [Service(url, (url,)) for url in urls]
         for other in others:
             platform.closing.push_async_callback(other.close)
         given = settings.service("console", settings.GIVEN["services"]["console"] | {"registry": registry} | more)
-        console = module("services.console.platform.context", "services.console.context").Console(
-            given, self.store, *others, self.index
-        )
+        console = platform_context.Console(given, self.store, *others, self.index)
         self.context = console
-        served = module("services.console.server", "services.console.api.server").application(console, PASSWORD)
+        served = console_server.application(console, PASSWORD)
         served.on_response_prepare.append(self._note)
         self._names["routes of the console"] = routes_of(served)
         Path("tls.pem").write_bytes(certificate("console"))
@@ -82,12 +92,13 @@ class Console:
         tls.load_cert_chain("tls.pem")
         self.url = await platform.serve(served, ssl=tls)
         patient = dict.fromkeys(("AWAY_SECONDS", "CONNECT_SECONDS", "QUIET_SECONDS", "ANSWER_SECONDS"), 60.0)
-        platform.closing.enter_context(mock.patch.multiple("utopia.console.client", **patient))
+        platform.closing.enter_context(mock.patch.multiple("utopia.client.console.client", **patient))
         await platform.route()
-        if has("services.console.rollout") or has("services.console._rollout"):
-            # the simulated ZooKeeper wakes no conductor
-            platform.closing.enter_context(mock.patch("services.console._rollout.conductor._REST_SECONDS", 2.0))
-        platform.background(module("services.console.releases.conductor").run(console))
+        # The simulated ZooKeeper wakes no conductor.
+        platform.closing.enter_context(mock.patch.object(conductor, "_REST_SECONDS", 2.0))
+        platform.closing.enter_context(mock.patch.multiple(conduct, LIST_SECONDS=0.1, LOOK_SECONDS=0.1))
+        platform.background(conductor.run(console))
+        platform.background(conduct.run(console))
         Path("utopia.yaml").write_text(FILE)
         Path("wrong.yaml").write_text(FILE + "memroy: 1\n")
         if logins:
@@ -102,7 +113,7 @@ class Console:
 
     async def utopia(self, words: str, more: str = "", typed: str = "") -> list[Any]:
         """Return the exit status, followed by the printed documents."""
-        status, documents = await asyncio.to_thread(laptop.run, module("utopia.cli").main, f"{words} {more}", typed)
+        status, documents = await asyncio.to_thread(laptop.run, utopia_cli.main, f"{words} {more}", typed)
         self._names[f"utopia {words} --json"] = {f"exit status {status}"}.union(*map(keys, documents))
         return [status, *documents]
 
@@ -135,7 +146,7 @@ async def _story() -> tuple[dict[str, Any], Names]:
     async with running_with_checks({}) as platform:
         console = Console(platform, names)
         await console.start()
-        platform.closing.enter_context(mock.patch("utopia.definition.reading.WATCH", 0, create=True))  # saves a minute
+        platform.closing.enter_context(mock.patch("utopia.model.definition.reading.WATCH", 0))  # saves a minute
         robot = await add_accounts(console)
         for words in BEFORE:
             status, *documents = await console.utopia(words)
@@ -162,8 +173,7 @@ def saved_logins() -> dict[str, Any]:
 
 async def add_accounts(console: Console) -> str:
     """Log in as a new person, and return a token for CI. Tokens are made of zeros, so no one takes them for real."""
-    accounts = module("services.common.accounts.accounts").Accounts(console.store)
-    robots = module("services.common.accounts.robots")
+    accounts = Accounts(console.store)
     await accounts.welcome(await accounts.invite("dev1", ["shop"], True), PASSWORD)
     with mock.patch("secrets.token_bytes", bytes):
         login = await accounts.new_token("dev1", seconds=DAYS * 86400)
@@ -175,10 +185,7 @@ async def add_accounts(console: Console) -> str:
 def _files() -> dict[str, str]:
     """Return the release's examples of utopia.yaml, and the one with all settings from its manual."""
     found = {path.parent.name: path.read_text() for path in sorted(ROOT.glob("examples/*/utopia.yaml"))}
-    if (example := ROOT / "examples" / "all-settings.yaml").exists():
-        manual = example.read_text()
-    else:  # up to 0.3.0
-        manual = re.search(r"(?s)All settings:\s+```yaml\n(.*?)```", (ROOT / "docs" / "utopia.md").read_text())[1]
+    manual = (ROOT / "examples" / "all-settings.yaml").read_text()
     found["all settings of a web application"] = re.sub(r"(?m)^(tcp|data|backup):.*\n", "", manual)
     found["database"] = (
         "name: db\nteam: shop\nimage: db:1\nport: 5432\ntcp: 15432\ndata: /db\nhealth: {command: [ready]}\n"
@@ -190,8 +197,8 @@ def _files() -> dict[str, str]:
 async def _answers(stored: dict[str, Any]) -> dict[str, Any]:
     found: dict[str, Any] = {}
     for name, text in stored["files"].items():
-        app = module("utopia.definition.reading").read(text, "utopia.yaml", "prod")
-        definition = module("utopia.definition.marathon").marathon(app, "image:1", host="agent-1", edges=["10.0.0.1"])
+        app = reading.read(text, "utopia.yaml", "prod")
+        definition = marathon(app, "image:1", host="agent-1", edges=["10.0.0.1"])
         found[f"utopia.yaml: {name}"] = json.loads(json.dumps(definition))
     async with running_with_checks(stored) as platform:
         console = Console(platform, {})
@@ -217,8 +224,7 @@ async def _registry(platform: Platform, console: Console, token: str) -> dict[st
 
     storage = web.Application()
     storage.router.add_route("*", "/{path:.*}", accept)
-    server, garbage = module("services.registry.server"), module("services.registry.garbage")
-    owners = server.Owners(lambda given: module("services.common.accounts.tokens").owner(console.store, given))
+    owners = server.Owners(lambda given: tokens.owner(console.store, given))
     pushes = SimpleNamespace(request=contextlib.nullcontext)  # the real one depends on this machine's free space
     url = await platform.serve(
         server.Front(server.Relay(await platform.serve(storage)), owners, pushes, {}).application()

@@ -6,7 +6,8 @@ import asyncio
 from pathlib import Path
 
 from releases.probes import developers
-from releases.probes.declared import module
+
+from services.scheduler.secrets import revisions
 
 FILE = developers.FILE + "instances: 1\nsecrets: [TOKEN]\nupdate: {watch: 0, canary: 0%}\n"
 STEPS = (  # a command, and its input
@@ -58,7 +59,6 @@ async def _answers(stored):
 
 
 def _applications(core):
-    revisions = module("services.scheduler.secrets.revisions")
     return [
         {
             "id": name,

@@ -17,7 +17,6 @@ from aiohttp import web
 from aiohttp.test_utils import TestServer
 from harness.free_ports import free_port
 from releases.probes import laptop
-from releases.probes.declared import module
 from releases.probes.tree import Tree
 from stand_ins.mesos_simulator import MesosSimulator
 from stand_ins.simulated_agent import SimulatedAgent, SimulatedTask
@@ -31,6 +30,8 @@ from services.scheduler import core, settings
 from services.scheduler.api.context import Context
 from services.scheduler.api.server import Server
 from services.scheduler.metrics import Metrics
+from services.scheduler.secrets.store import SecretStore
+from services.scheduler.secrets.vault import Vault
 from services.scheduler.storage.zookeeper import Store
 
 HOST = "127.0.0.1"
@@ -90,8 +91,8 @@ class Platform:
     def _vault(self) -> Any:
         Path("key").write_text(self._key)
         Path("key").chmod(0o600)
-        store = module("services.scheduler.secrets.store").SecretStore(self.tree, "/marathon", fence=lambda: "leader")
-        return module("services.scheduler.secrets.vault").Vault(store, "key")
+        store = SecretStore(self.tree, "/marathon", fence=lambda: "leader")
+        return Vault(store, "key")
 
     async def _start_router(self) -> None:
         files = {"state_file": "state.json", "maps_dir": str(Path.cwd()), "haproxy_binary": "true"}
@@ -105,11 +106,11 @@ class Platform:
         self.router_api = application(self.router)
         self.router_url = await self.serve(self.router_api)
 
-    async def save_rule(self, rule: codec.Rule) -> None:
+    async def save_rule(self, rule: codec.Rule, _token: str | None = None) -> None:
         self.tree.nodes[f"{self.router.settings.zookeeper_path}/{codec.node_name(rule.app)}"] = codec.encode(rule)
         await self._read_rules()
 
-    async def _delete_rule(self, app: str) -> None:
+    async def _delete_rule(self, app: str, _token: str | None) -> None:
         await self.tree.delete(f"{self.router.settings.zookeeper_path}/{codec.node_name(app)}")
         await self._read_rules()
 

@@ -10,8 +10,12 @@ from pathlib import Path
 from unittest import mock
 
 from releases.probes import developers
-from releases.probes.declared import has, module
 from releases.probes.platform import until
+
+from services.console.autoscaling import loop
+from services.console.platform import counters
+from services.console.records import scalings
+from services.scheduler.secrets import revisions
 
 REGISTRY = "registry.localhost"
 SHARED = """team: shop
@@ -50,19 +54,10 @@ async def opened(stored, names):
         platform.core.engine.feeds._patience = 0  # no simulated agent confirms the instances of `uses`
         console = developers.Console(platform, names)
         await console.start(stored.get("logins"), registry={"push": REGISTRY, "pull": REGISTRY})
-        conduct_sets(platform, console)
         for name, text in stored["files"].items():
             Path(name).write_text(text)
-        with mock.patch("utopia.cli._database_image.pushed", _image):
+        with mock.patch("utopia.cli.database.image.pushed", _image):
             yield platform, console
-
-
-def conduct_sets(platform, console):
-    if has("services.console.sets") or has("services.console._sets"):  # up to 0.4.0, `utopia` conducts a set
-        sets = module("services.console._sets.conduct")
-        often = {"LIST_SECONDS": 0.1, "LOOK_SECONDS": 0.1}  # the simulated ZooKeeper reports no changes
-        platform.closing.enter_context(mock.patch.multiple(sets, **often))
-        platform.background(sets.run(console.context))
 
 
 def _image(_screen, _console, team, engine, tag):
@@ -90,7 +85,6 @@ async def _story():
 
 
 async def _answers(stored):
-    scalings = module("services.console.records.scalings")
     async with opened(stored, {}) as (platform, console):
         found = {words: await console.utopia(words) for words in READING}
         for app in SCALED:
@@ -117,7 +111,7 @@ async def _answers(stored):
 
 async def _measure(platform, console, *, rate, since=None):
     """Let autoscaling act on 30 s in which the edge has counted `rate` requests a second for each application."""
-    counters, since = module("services.console.platform.counters"), since or int(time.time()) - 30
+    since = since or int(time.time()) - 30
 
     def reading(seconds):
         edge = counters.EdgeCounts(1, seconds, seconds, {app: {"backend": rate * seconds} for app in SCALED})
@@ -127,13 +121,13 @@ async def _measure(platform, console, *, rate, since=None):
     await platform.route()
     console.context.shared.expire()  # real measurements are further apart than answers are kept
     with mock.patch.object(counters, "read", return_value=reading(30)):
-        await module("services.console.autoscaling.loop").once(console.context, reading(0))
+        await loop.once(console.context, reading(0))
     await until(lambda: not platform.core.deployments.all())
 
 
 def applications(platform):
     """Return what the scheduler runs, with the values of the secrets."""
-    core, revisions = platform.core, module("services.scheduler.secrets.revisions")
+    core = platform.core
     return {
         name: {
             "image": app.container.image,

@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import dataclasses
+import importlib
 import json
 from pathlib import Path
 from typing import Any
 
 import yaml
 from releases.probes import laptop
-from releases.probes.declared import ROOT, has, module
+from releases.probes.declared import ROOT
 
-config = module("bootstrap.topology.config", "bootstrap.config")
-plan = module("bootstrap.topology.plan", "bootstrap.plan")
+from bootstrap.topology import config, plan
+
 GIVEN = yaml.safe_load(Path(__file__).with_name("settings.yaml").read_text())
 
 
@@ -21,7 +22,6 @@ def accepted() -> dict[str, Any]:
         services = {
             name: json.loads(json.dumps(dataclasses.asdict(service(name, least))).replace(f"{ROOT}/", ""))
             for name, least in GIVEN["services"].items()
-            if has(f"services.{name}")
         }
         for name, document in services.items():
             service(name, document)
@@ -41,7 +41,7 @@ def accepted() -> dict[str, Any]:
 def service(name: str, document: Any) -> Any:
     """Return the settings that a service reads from its file."""
     Path("config.json").write_text(json.dumps(document))
-    return module(f"services.{name}.settings").load(Path("config.json"))
+    return importlib.import_module(f"services.{name}.settings").load(Path("config.json"))
 
 
 def errors(document: Any) -> list[Any]:

@@ -13,8 +13,11 @@ from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 from releases.probes import laptop
-from releases.probes.declared import module
-from releases.probes.settings import config
+
+from bootstrap.ssh import keys as ssh_keys
+from bootstrap.state import certificates, journal, secrets, state_folder
+from bootstrap.topology import config
+from bootstrap.topology import ensemble_record as ensemble
 
 ENV = "site"
 CA_KEY = ec.derive_private_key(1, ec.SECP256R1())
@@ -23,12 +26,6 @@ KEYS = {
     "<PRIVATE KEY>": CA_KEY.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()).decode(),
     "<OPENSSH PRIVATE KEY>": SSH_KEY.private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption()).decode(),
 }
-certificates, journal, secrets, state_folder = (
-    module(f"bootstrap.state.{name}", f"bootstrap.{name}")
-    for name in ("certificates", "journal", "secrets", "state_folder")
-)
-ensemble = module("bootstrap.topology.ensemble_record", "bootstrap.ensemble_record")
-ssh_keys = module("bootstrap.ssh.keys", "bootstrap.ssh_keys")
 
 
 def story(topology: Any) -> dict[str, Any]:
@@ -43,9 +40,7 @@ def story(topology: Any) -> dict[str, Any]:
         state_folder.claim(cluster)
         config.remember_ids(cluster)
         ensemble.keep(cluster)
-        if hasattr(secrets.Secrets, "create"):  # up to 0.2.0, reading a secret created it
-            secrets.Secrets(ENV).create(["marathon-operator"])
-        secrets.Secrets(ENV).value("marathon-operator")
+        secrets.Secrets(ENV).create(["marathon-operator"])
         certificates.Authority(ENV).issue("control-1", ["control-1"], ["127.0.0.1"])
         ssh_keys.ensure(ENV)
         journal.Journal(folder).write("phase", name="zookeeper", changes=3)

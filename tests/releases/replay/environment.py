@@ -15,10 +15,11 @@ from unittest import mock
 
 from aiohttp import web
 from releases.probes import developers, project
-from releases.probes.declared import module
 from releases.probes.platform import HOST, Platform, until
 from samples.self_signed import certificate
 from stand_ins.simulated_host import SimulatedHost
+
+from services.console.data import preview_end
 
 
 class Environment:
@@ -36,7 +37,7 @@ class Environment:
         platform, console = self._platform, self._console
         platform.core.engine.feeds._patience = 0  # no simulated agent confirms the instances of `uses`
         platform.core.engine.feeds.modes = lambda: {HOST: False}  # nor reports that it is open
-        platform.closing.enter_context(mock.patch("utopia.definition.reading.WATCH", 0))  # 30 s for each release
+        platform.closing.enter_context(mock.patch("utopia.model.definition.reading.WATCH", 0))  # 30 s for each release
         platform.closing.enter_context(mock.patch("services.common.accounts.hashes._COST", (2, 1, 1)))  # 0.2 s each
         platform.mesos._allocation_interval = 0.05  # saves processor time
         own = await self._start_host()
@@ -48,10 +49,8 @@ class Environment:
             exec=self._exec,
             webhooks=["https://chat.example.com/"],  # nothing is sent: no courier runs
         )
-        project.conduct_sets(platform, console)
-        previews = module("services.console.data.preview_end")
-        platform.closing.enter_context(mock.patch.object(previews, "_MOST_PAUSE", 1.0))  # no ZooKeeper wakes it
-        platform.background(previews.run(console.context))
+        platform.closing.enter_context(mock.patch.object(preview_end, "_MOST_PAUSE", 1.0))  # no ZooKeeper wakes it
+        platform.background(preview_end.run(console.context))
         platform.background(self._follow_changes())
         del os.environ["UTOPIA_TOKEN"]  # `login` would warn of it
         token = await developers.add_accounts(console)

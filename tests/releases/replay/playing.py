@@ -16,7 +16,6 @@ from pathlib import Path
 from typing import Any
 
 from releases.probes import laptop
-from releases.probes.declared import module
 from releases.replay import environment, idle_clock, observations
 from releases.replay.shell import Shell
 
@@ -27,7 +26,6 @@ _STEP_SECONDS = 180  # only ends a step that hangs
 
 def play(sequences: dict[str, Any]) -> dict[str, list[dict[str, Any]]]:
     """Return the result of each step. Each sequence has folders and an environment of its own."""
-    module("services.console.program")  # once, and not in each fork
     with ProcessPoolExecutor(_AT_ONCE, multiprocessing.get_context("fork")) as pool:
         return dict(zip(sequences, pool.map(_play, sequences.values()), strict=True))
 

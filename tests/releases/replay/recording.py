@@ -6,7 +6,6 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from releases import files
 from releases.probes.declared import ROOT
 from releases.replay import documented, playing, replaying
 
@@ -14,25 +13,24 @@ _HERE = Path(__file__).parent
 _INTERRUPTED = 130
 
 
-def sequences(version: str) -> dict[str, Any]:
-    """Return the sequences for a release, by name."""
+def sequences() -> dict[str, Any]:
+    """Return the sequences, by name."""
     found = {}
     for path in sorted(_HERE.glob("sequences/*.yaml")):
         for name, sequence in yaml.safe_load(path.read_text()).items():
-            if _number(sequence.pop("since", version)) <= _number(version):
-                steps = [{"run": step} if isinstance(step, str) else step for step in sequence["steps"]]
-                found[name] = sequence | {"steps": steps}
+            steps = [{"run": step} if isinstance(step, str) else step for step in sequence["steps"]]
+            found[name] = sequence | {"steps": steps}
     return found
 
 
-def record(version: str) -> dict[str, Any]:
+def record(names: dict[str, list[str]]) -> dict[str, Any]:
     """Exit if the manual has a command without a step, or if a step fails."""
-    chosen, left_out = sequences(version), yaml.safe_load((_HERE / "left-out.yaml").read_text())
+    chosen, left_out = sequences(), yaml.safe_load((_HERE / "left-out.yaml").read_text())
     try:
-        covered = documented.coverage(ROOT, files.read(version, "names"), chosen, left_out)
+        covered = documented.coverage(ROOT, names, chosen, left_out)
     except LookupError as error:
         raise SystemExit(str(error)) from error
-    results, problems = replaying.play(chosen, ROOT), []
+    results, problems = replaying.play(chosen), []
     for name, sequence in chosen.items():
         for step, result in zip(sequence["steps"], results[name], strict=False):
             errors, status = result.pop("errors", ""), result["status"]
@@ -43,7 +41,3 @@ def record(version: str) -> dict[str, Any]:
         raise SystemExit("\n".join(["the sequences were not recorded:", *problems]))
     numbered = {name: {str(n): result for n, result in enumerate(each, 1)} for name, each in results.items()}
     return {"documented": covered, "sequences": chosen, "results": numbered}
-
-
-def _number(version: str) -> list[int]:
-    return [int(part) for part in version.split(".")]

@@ -1,4 +1,4 @@
-"""During an upgrade, the console and `utopia` of 0.2.0 work together with today's."""
+"""During an upgrade, the console and `utopia` of the latest release work together with today's."""
 
 import asyncio
 import json
@@ -10,15 +10,14 @@ from releases import files
 from releases.probes import developers
 
 pytestmark = pytest.mark.nightly
-TESTS = Path(__file__).parents[2]
 OPEN = (
     "import json, sys; from releases.probes import developers as d; print(json.dumps(d.answers(json.load(sys.stdin))))"
 )
 
 
 def test_the_old_console_lists_and_rolls_back_new_releases():
-    stored = developers.story()[0] | {"files": {}}
-    done = OlderRelease("0.2.0").run("python", "-c", OPEN, env={"PYTHONPATH": str(TESTS)}, typed=json.dumps(stored))
+    old, stored = OlderRelease(files.latest()), developers.story()[0] | {"files": {}}
+    done = old.run("python", "-c", OPEN, env={"PYTHONPATH": str(old.folder / "tests")}, typed=json.dumps(stored))
     assert done.status == 0, done
     found = json.loads(done.out)
     assert [each["release"] for each in found["releases"][1]["releases"]] == [2, 1]
@@ -27,7 +26,7 @@ def test_the_old_console_lists_and_rolls_back_new_releases():
 
 
 def test_the_old_command_line_deploys_and_rolls_back():
-    old, stored = OlderRelease("0.2.0"), files.read("0.2.0", "developers")["stored"]
+    old, stored = OlderRelease(files.latest()), files.read(files.latest(), "developers")["stored"]
 
     async def story():
         async with developers.running_with_checks(stored) as platform:

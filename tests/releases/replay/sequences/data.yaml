@@ -28,7 +28,6 @@ databases:
     - {run: utopia database remove cart-postgres --yes, may fail: true}
 
 database password:
-  since: 0.5.0
   environment: {exec: true}
   files: *cart
   steps:

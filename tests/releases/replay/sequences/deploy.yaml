@@ -30,7 +30,6 @@ canary:
     - utopia promote
 
 stopped canary:
-  since: 0.5.0
   environment: {}
   files: *canary
   steps:

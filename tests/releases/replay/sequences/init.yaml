@@ -21,7 +21,6 @@ source code:
     - cd .. && utopia init --from shop/cart -a shop/copy
 
 frameworks:
-  since: 0.5.0
   environment: {}
   files:
     {api/requirements.txt: *requirements, api/app.py: *flask, cart/requirements.txt: *requirements, cart/app.py: *flask,
@@ -89,7 +88,6 @@ env file:
     - {run: utopia deploy, as: script, may fail: true}
 
 another Dockerfile:
-  since: 0.6.0
   environment: {}
   files:
     cart/docker/Dockerfile: "FROM example/base:1\nCOPY app.py /\nEXPOSE 8080\nCMD [\"python3\", \"/app.py\"]\n"

@@ -18,7 +18,6 @@ several hosts:
     - bootstrap env promote stage prod
 
 rented host:
-  since: 0.5.0
   steps:
     - bootstrap init prod --host root@203.0.113.10 --domain apps.example.com --acme
     - bootstrap firewall --env prod
@@ -38,7 +37,6 @@ people:
     - utopia admin people remove dev2
 
 without DNS:
-  since: 0.5.0
   environment: {}
   steps:
     - echo $CI_TOKEN | utopia login $URL --address 127.0.0.1 --ca ~/ca.pem --token-stdin
@@ -61,7 +59,6 @@ house rules:
     - {run: utopia deploy, as: script}
 
 aliases of SSH:
-  since: 0.6.0
   files:
     prod.ssh: "Host 10.20.0.10\n  HostName 203.0.113.10\nHost *\n  User debian\n"
   steps:
@@ -70,7 +67,6 @@ aliases of SSH:
     - bootstrap validate --env prod
 
 own role:
-  since: 0.6.0
   steps:
     - bootstrap init stage --host root@10.30.0.10 --lab
     - bootstrap role ledger
