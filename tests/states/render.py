@@ -3,7 +3,8 @@
 Run with the Python of a Salt venv and the folder of the states. For each line on standard input
     {id: {"pillar": {...}, "top": whether to apply the top file, "sls": [extra sls, ...]}}
 it prints the line
-    {id: {"errors": [...], "chunks": [low chunk, ...], "files": {path on the node: text}, "extra": {sls: [chunk, ...]}}}
+    {id: {"errors": [...], "chunks": [low chunk, ...], "files": {path on the node: text}, "extra": {sls: [chunk, ...]},
+          "copied": {path on the node: its source, if that is no template}}}
 Every call of a function that would ask the machine is answered with what the tests expect of a lab machine.
 """
 
@@ -75,12 +76,12 @@ class Tree:
         self.state.functions["pkg.version"] = lambda package: minion.get("installed", {}).get(package, "")
         self.state.functions["user.info"] = lambda user: minion.get("users", {}).get(user, {})
         self.state.functions["file.file_exists"] = lambda path: path in minion.get("has", ()) or Path(path).is_file()
-        answer = {"errors": [], "chunks": [], "files": {}, "extra": {}}
+        answer = {"errors": [], "chunks": [], "files": {}, "copied": {}, "extra": {}}
         if minion.get("top", True):
             top = self.highstate.get_top()
             answer["chunks"], found = self._compile(self.highstate.top_matches(top))
             answer["errors"] = self.highstate.verify_tops(top) + found
-            answer["files"] = self._files(answer["chunks"])
+            answer["files"], answer["copied"] = self._files(answer["chunks"])
         for sls in minion.get("sls", []):
             answer["extra"][sls], found = self._compile({"base": [sls]})
             answer["errors"] += found
@@ -114,7 +115,7 @@ class Tree:
                 yield f"{chunk['__id__']}: there is no state function {function}"
 
     def _files(self, chunks):
-        files = {}
+        files, copied = {}, {}
         for chunk in chunks:
             source = chunk.get("source", "")
             if chunk["state"] not in ("file", "program") or not source.startswith("salt://"):
@@ -122,6 +123,7 @@ class Tree:
             path = f"{self.folder}/{source.removeprefix('salt://')}"
             if chunk.get("template") != "jinja":
                 files[chunk["name"]] = Path(path).read_text(encoding="utf-8")
+                copied[chunk["name"]] = source
                 continue
             done = salt.utils.templates.TEMPLATE_REGISTRY["jinja"](
                 path,
@@ -137,7 +139,7 @@ class Tree:
                 fileclient=self.highstate.client,  # without it, each import starts a new one: a third of the time
             )
             files[chunk["name"]] = done["data"] if done["result"] else f"NOT RENDERED: {done['data']}"
-        return files
+        return files, copied
 
 
 def _unmet(chunks):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from harness.golden_files import GOLDEN, expected
+from harness.golden_files import GOLDEN, expected, recorded
 from samples.more_topologies import with_backup
 from samples.self_signed import certificate
 
@@ -29,7 +29,7 @@ def admin(render, minions, tmp_path):
 
 
 def test_its_files_are_the_golden_ones(rendered):
-    files = {path: text for path, text in rendered["backed/admin-1"]["files"].items() if "backup" in path}
+    files = {path: text for path, text in recorded(rendered["backed/admin-1"]).items() if "backup" in path}
     assert files == expected(GOLDEN / "backup", {"backed/admin-1": files})["backed/admin-1"]
 
 

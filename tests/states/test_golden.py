@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from harness.golden_files import GOLDEN, expected
+from harness.golden_files import GOLDEN, expected, of_node, recorded
 
 NODES = [
     *("local/admin-1", "local/control-1", "local/agent-1", "local/edge-1"),
@@ -20,15 +20,16 @@ NODES = [
 @pytest.fixture(scope="module")
 def golden(rendered):
     """Return the texts by node and path."""
-    return expected(GOLDEN / "nodes", {node: rendered[node]["files"] for node in NODES})
+    return expected(GOLDEN / "nodes", {node: recorded(rendered[node]) for node in NODES})
 
 
 @pytest.mark.parametrize("node", NODES)
 def test_rendered_files_are_the_golden_ones(rendered, golden, node):
-    files = rendered[node]["files"]
+    files = recorded(rendered[node])
     assert sorted(files) == sorted(golden[node])
     for path, text in files.items():
         assert text == golden[node][path], path
+    assert of_node(GOLDEN / "nodes", node) == rendered[node]["files"]
 
 
 @pytest.mark.parametrize("node", NODES)

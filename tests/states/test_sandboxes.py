@@ -5,9 +5,10 @@ from __future__ import annotations
 import os
 import re
 import subprocess
+import tempfile
 from pathlib import Path
 
-from harness.golden_files import GOLDEN
+from harness.golden_files import GOLDEN, content
 
 from bootstrap.base import paths
 
@@ -25,15 +26,17 @@ def units() -> dict[str, Path]:
 
 
 def score(unit: Path) -> str:
-    command = ["systemd-analyze", "security", "--offline=true", "--no-pager", str(unit)]
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    with tempfile.TemporaryDirectory() as folder:
+        (file := Path(folder, unit.name)).write_text(content(unit.read_text()))
+        command = ["systemd-analyze", "security", "--offline=true", "--no-pager", str(file)]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
     found = re.search(r"Overall exposure level for \S+: ([0-9.]+)", done.stdout)
     assert found, done.stderr
     return found[1]
 
 
 def test_every_service_is_in_a_sandbox_unless_it_cannot_bear_one() -> None:
-    assert {name for name, path in units().items() if "salt/sandbox.jinja" not in path.read_text()} == WITHOUT
+    assert {name for name, path in units().items() if "salt/sandbox.jinja" not in content(path.read_text())} == WITHOUT
 
 
 def test_the_document_has_the_score_of_each_unit() -> None:
