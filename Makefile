@@ -6,7 +6,7 @@ PYTEST  = $(BIN)/python -m pytest tests --part=$@
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels test-release release-services release-guests test-nightly test-all test-status test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-applications bench-endurance bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run destroy destroy-local clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels ci gate rota test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-applications bench-endurance bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run destroy remove-machines clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -96,14 +96,15 @@ e2e: e2e-local e2e-installed e2e-others  ## the cluster itself: converge, verify
 e2e-local e2e-installed e2e-others: .venv/ready
 	@$(PYTEST) -v --durations=25
 
-test-release:    ## upgrade, restore, rotation and node operations; removes `local`; PART=release-local runs one part
-test-nightly:    ## all other long tests, for hours; removes `local`; PART=nightly-local-damage runs one part
-test-all:        ## before a release: whatever of the three suites has not passed on the present code
-test-release test-nightly test-all: .venv/ready
-	@$(BIN)/python tests/run.py $@ $(if $(PART),--part=$(PART))
+ci:
+	@.ci/run
 
-test-status: .venv/ready  ## which parts have passed on the present code; fails unless all have
-	@$(BIN)/python tests/run.py test-all --show
+# Both test a fresh clone of a commit, and remove all local machines of ours.
+gate: .venv/ready  ## before a release: CI, the upgrade, a restore and the node operations; COMMIT= and PART= choose
+	@$(BIN)/python tests/gate.py $(if $(COMMIT),--commit=$(COMMIT)) $(if $(PART),--part=$(PART))
+
+rota: .venv/ready  ## the other long tests, oldest first, for MINUTES=120; PART=nightly-local-damage runs one part
+	@$(BIN)/python tests/rota.py $(if $(MINUTES),--minutes=$(MINUTES)) $(if $(PART),--part=$(PART))
 
 test-times: .venv/ready  ## the slowest parts, files and tests of the last runs; PART=nightly-local and COUNT=50 choose
 	@$(BIN)/python tests/times.py $(if $(PART),--part=$(PART)) $(if $(COUNT),--count=$(COUNT))
@@ -114,16 +115,12 @@ release-%: .venv/ready
 nightly-%: .venv/ready
 	@$(PYTEST) -v --durations=25
 
-destroy-local: .venv/ready
-	@$(BIN)/bootstrap destroy --env local
+remove-machines: .venv/ready
+	@$(BIN)/python tests/harness/clean_machine.py --keep-images
 
 nightly-guests: .venv/ready
 	@$(BIN)/bootstrap cluster --env local
 	@UTOPIA_E2E_GUESTS=all $(MAKE) --no-print-directory guest
-
-# Their names until 0.3.0.
-release-services: nightly-services
-release-guests: nightly-guests
 
 .venv-molecule/ready: .venv/ready molecule/requirements.lock
 	@echo "preparing .venv-molecule" >&2

@@ -7,7 +7,6 @@ from pathlib import Path
 import parts
 import pytest
 import pytest_timeout
-import reads
 import times
 from harness import limits
 
@@ -20,10 +19,6 @@ OTHER_MINUTES = 10
 TESTS = Path(__file__).parent
 gc.set_threshold(50_000, 20, 20)  # tests are many small objects, and most of them stay
 limits.stretch_library_calls(TESTS)
-# Read before the watch starts, for which it would count as a use of each file.
-SUITES = {file: parts.suites_in(file.read_bytes()) for file in TESTS.rglob("test_*.py")}
-if reads.VARIABLE in os.environ:
-    reads.watch(TESTS.resolve().parent, os.environ[reads.VARIABLE])
 
 
 class Timing:
@@ -79,8 +74,7 @@ def pytest_configure(config):
 def pytest_ignore_collect(collection_path, config):
     """Import neither the tests nor the fixtures of other parts."""
     if (chosen := _chosen(config)) and TESTS in collection_path.parents:
-        path, suites = str(collection_path.relative_to(TESTS)), SUITES.get(collection_path, parts.LONG)
-        return not any(parts.collects(name, path, suites) for name in chosen) or None
+        return not any(parts.collects(name, str(collection_path.relative_to(TESTS))) for name in chosen) or None
     return None
 
 
@@ -92,11 +86,10 @@ def pytest_collection_modifyitems(items, config):
     kept, others = [], []
     for item in items:
         path = str(item.path.relative_to(TESTS))
-        part = parts.part_of(path, {mark.name for mark in item.iter_markers()})
+        case = item.callspec.id if hasattr(item, "callspec") else ""
+        part = parts.part_of(path, {mark.name for mark in item.iter_markers()}, case)
         if not part:
             raise pytest.UsageError(f"no part runs {item.nodeid}: add one for its mark and folder to tests/parts.py")
-        if part not in chosen and not parts.collects(part, path, SUITES.get(item.path, parts.LONG)):
-            raise pytest.UsageError(f"{part} would not find {item.nodeid}: write its `pytest.mark` in its own file")
         (kept if part in chosen else others).append(item)
     config.hook.pytest_deselected(items=others)
     items[:] = kept

@@ -9,15 +9,21 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import NamedTuple
 
+from labs.released import COMMITS
+
 MINUTES = 45
-LONG = ("release", "nightly")  # marks, and the first word of their parts
+LONG = ("release", "nightly")  # the marks of the gate and of the rota, and the first word of their parts
 
 
 class Part(NamedTuple):
-    """`paths`: below tests/. `local`: whether its tests use the cluster `local`; None takes both kinds."""
+    """`paths`: below tests/. `local`: whether its tests use the cluster `local`; None takes both kinds.
+
+    `case`: it runs only the tests with this id of their parameters.
+    """
 
     paths: tuple[str, ...]
     local: bool | None = None
+    case: str = ""
 
 
 def _e2e(*topics: str, local: bool | None = None) -> Part:
@@ -49,15 +55,12 @@ PARTS = {
     "e2e-installed": _e2e("hosts/laptop"),
     "e2e-others": Part(("e2e",), local=False),
     "guest": _e2e("hosts/guests"),
-    # make test-release
-    "release-history": Part(("releases", "services", "simulation")),
-    "release-local": Part(("e2e",), local=True),
-    "release-others-upgrade": _e2e("operations/upgrade"),
-    "release-others-growth": _e2e("operations/growth"),
-    "release-others-host": _e2e("hosts/rented_host"),
-    "release-others-vagrant": _e2e("vagrant/developer"),
-    "release-others-rest": Part(("e2e",), local=False),
-    # make test-nightly
+    # make gate. These have a budget of time, so a new long test gets the mark `nightly`.
+    "release-upgrade": _e2e("operations/upgrade"),
+    "release-restore": _e2e("backup/restore"),
+    "release-nodes": _e2e("operations/nodes"),
+    # make rota
+    "nightly-history": Part(("releases", "simulation")),
     "nightly-services-console": _services("console"),
     "nightly-services-mesos": _services("mesos", "scheduler"),
     "nightly-services-images": _services("drivers", "registry", "utopia"),
@@ -81,6 +84,7 @@ PARTS = {
         local=True,
     ),
     "nightly-local-compose": _e2e("applications/compose", "applications/compose_reference", local=True),
+    "nightly-local-rotation": _e2e("operations/rotation", local=True),
     "nightly-local-damage": _e2e("faults/damage", local=True),
     "nightly-local-faults": _e2e("faults/faults", "logs/logs", "alerts/monitoring", "faults/outages", local=True),
     "nightly-local-machines": _e2e(
@@ -102,7 +106,10 @@ PARTS = {
     "nightly-others-network": _e2e("network/edge_address", local=False),
     "nightly-others-company": _e2e("network/certificates", "company/login", "company/services", local=False),
     "nightly-others-site": Part(("e2e/site",), local=False),
-    "nightly-others-upgrade": _e2e("operations/upgrade", local=False),
+    "nightly-others-encryption": _e2e("operations/growth"),
+    "nightly-others-host": _e2e("hosts/rented_host"),
+    "nightly-others-vagrant": _e2e("vagrant/developer"),
+    **{f"nightly-upgrade-{number}": _e2e("operations/upgrade")._replace(case=number) for number in list(COMMITS)[:-1]},
     "nightly-others-rest": Part(("e2e",), local=False),
     "nightly-others-supplied": _e2e("providers/log_providers", "providers/marathon", "providers/new_relic"),
     "nightly-others-originals": _e2e("providers/originals"),
@@ -117,7 +124,7 @@ def named(name: str, among: Collection[str] = PARTS) -> list[str]:
     return [part for part in among if f"{part}-".startswith(f"{name}-")]
 
 
-def part_of(path: str, marks: Collection[str]) -> str | None:
+def part_of(path: str, marks: Collection[str], case: str = "") -> str | None:
     """Return the part that runs a test with these marks. `path`: its file or folder, below tests/."""
     suite = _suite(marks)
     found = {
@@ -125,20 +132,14 @@ def part_of(path: str, marks: Collection[str]) -> str | None:
         for name, part in PARTS.items()
         for own in part.paths
         if _contains(own, path) and part.local in (None, "local" in marks) and _suite(name.split("-")) == suite
+        if part.case in ("", case)
     }
     return found[max(found)] if found else None
 
 
-def suites_in(source: bytes) -> set[str]:
-    """Return the long suites whose marks a file names. The others do not import it, so its edits keep their results."""
-    return {mark for mark in LONG if f"mark.{mark}".encode() in source}
-
-
-def collects(name: str, path: str, suites: Collection[str] = LONG) -> bool:
-    """Return whether a file or folder can have tests of this part. `suites`: see `suites_in`."""
+def collects(name: str, path: str) -> bool:
+    """Return whether a file or folder can have tests of this part."""
     suite = _suite(name.split("-"))
-    if suite and suite not in suites:
-        return False
     leads_there = any(_contains(path, own) for own in PARTS[name].paths)
     return leads_there or name in (part_of(path, [suite]), part_of(path, [suite, "local"]))
 

@@ -1,35 +1,40 @@
-"""Run the parts of `make check`, `test`, `test-release`, `test-nightly` or `test-all`, and print how long each took.
+"""Run the parts of `make check` or `make test`, and print how long each took.
 
 A part is a target of the Makefile. Lanes run at the same time, the parts of a lane one after another.
 When a part ends, its last line is printed. The whole output of failed parts comes at the end, where CI systems that
 shorten a log keep it. Follow a running part in build/tests/<part>.log. Its standard error is shown at once.
-The long suites leave out the parts that have passed on the present code: inputs.py defines it for each part.
 """
 
 from __future__ import annotations
 
 import argparse
 import os
+import re
 import subprocess
 import sys
 import time
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
-from threading import Event, Lock
+from threading import Lock
 from typing import NamedTuple
 
-import inputs
-import parts
-import reads
-import results
 import times
-from results import FAILED, OK, OUTDATED, UNSUPPLIED, Result
 
 CHECKOUT = Path(__file__).resolve().parent.parent
 LOGS = CHECKOUT / "build" / "tests"
 
+OK, FAILED, SKIPPED, NOT_RUN = "ok", "FAILED", "SKIPPED tests", "not run"
+
 Lane = tuple[str, ...]
+
+
+class Result(NamedTuple):
+    """The result of a part."""
+
+    part: str
+    seconds: float = 0
+    verdict: str = NOT_RUN
 
 
 class Stage(NamedTuple):
@@ -74,48 +79,24 @@ WITH_LOCAL: tuple[Lane, ...] = (
 )
 # A host with a kernel of its own joins the cluster `local` when no other test uses it. It needs all processors.
 GUESTS: tuple[Lane, ...] = (("guest",),)
-PREPARING = ("machines", "guest-disks", "programs")  # for WITH_LOCAL and GUESTS
 BASICS = Stage((("basic-programs",),), 1)
 STAGES = {
     "check": (BASICS, Stage(CHECK, 4)),
     "test": (BASICS, Stage(BEFORE_LOCAL, 3), Stage(WITH_LOCAL, 3, sets_up=True), Stage(GUESTS, 1)),
 }
-QUICK = [part for stage in STAGES["test"] for lane in stage.lanes for part in lane]
-RELEASE = parts.named("release")
-NIGHTLY = [*parts.named("nightly"), "nightly-guests"]  # the tests of `guest`, with each Debian release
-SUITES = {"test-release": RELEASE, "test-nightly": NIGHTLY, "test-all": [*QUICK, *RELEASE, *NIGHTLY]}
-FORMER = {"release-services": "nightly-services", "release-guests": "nightly-guests"}  # names until 0.3.0
-FORMER["nightly-others-quiet"] = "nightly-others-loss"  # until 0.5.0
-# Without `local`, a lane has only one cluster, and no part inherits damage from another.
-BEFORE_LONG = ("basic-programs", "destroy-local")
-# These mostly wait for one program at a time, on loopback or in a slim cluster. They run beside FIRST_LANE.
-SECOND_LANE: Lane = (
-    *parts.named("nightly-services"),
-    *(f"nightly-others-{name}" for name in ("site", "rows", "data", "backup", "rehearsal", "company")),
-    "release-history",
-)
-# A host with its own kernel can use only one processor, so those parts come first.
-# Parts in neither lane run alone: they judge times or failovers under load, or need all processors, as `local` does.
-FIRST_LANE: Lane = (
-    "release-others-host",
-    *(f"nightly-others-{name}" for name in ("power", "blackout", "loss", "files", "hosts", "moves", "growth")),
-    *("release-others-rest", "release-others-vagrant", "nightly-molecule"),
-)
 
 _printing = Lock()
-_interrupted = Event()  # Ctrl-C reaches only the main thread, and the other lane would go on for hours
 
 
-def make(part: str, before: Sequence[str], log: Path) -> int:
-    """Run the targets and record their times and what they read. Return the exit status."""
+def make(part: str, before: Sequence[str], checkout: Path, log: Path) -> int:
+    """Run the targets and record their times. Return the exit status."""
     file, began = log.with_suffix(".times"), times.counters()
     file.write_bytes(b"")
     command = ["make", "--no-print-directory", "--jobs=1", "--no-keep-going", *before, part]
-    log.with_suffix(".reads").unlink(missing_ok=True)
-    env = os.environ | {times.VARIABLE: str(file), reads.VARIABLE: str(log.with_suffix(".reads"))}
+    env = os.environ | {times.VARIABLE: str(file)}
     with (
         log.open("wb") as output,
-        subprocess.Popen(command, cwd=CHECKOUT, env=env, stdin=subprocess.DEVNULL, stdout=output) as process,
+        subprocess.Popen(command, cwd=checkout, env=env, stdin=subprocess.DEVNULL, stdout=output) as process,
     ):
         _, status, usage = os.wait4(process.pid, 0)  # the time of all children would include other lanes
         process.returncode = os.waitstatus_to_exitcode(status)
@@ -123,25 +104,27 @@ def make(part: str, before: Sequence[str], log: Path) -> int:
     return process.returncode
 
 
-def run_part(part: str, before: Sequence[str] = ()) -> Result:
-    """Run one target of the Makefile after those of `before`. Store the result, and print the output's last line."""
-    log = LOGS / f"{part}.log"
-    began, code = time.monotonic(), inputs.Snapshot(CHECKOUT)
-    results.write(LOGS, Result(part), code)  # an interrupted part has not passed
-    status = make(part, before, log)
+def verdict(status: int, output: str) -> str:
+    """Judge a part by its exit status and pytest's summary."""
+    if status:
+        return FAILED
+    plain = re.sub(r"\x1b\[[\d;]*m", "", output)
+    return SKIPPED if re.search(r"\b\d+ (skipped|xfailed)\b.* in [\d.]+s", plain) else OK
+
+
+def run_part(part: str, before: Sequence[str] = (), checkout: Path | None = None) -> Result:
+    """Run one target of the Makefile after those of `before`, and print the output's last line."""
+    log, began = LOGS / f"{part}.log", time.monotonic()
+    status = make(part, before, checkout or CHECKOUT, log)
     text = log.read_text(errors="replace")
     with _printing:
         print(f"--- {part}: {text.splitlines()[-1] if text else 'no output'}", flush=True)
-    result = Result(part, time.monotonic() - began, results.verdict(part, status, text))
-    read = inputs.read_by(part, log.with_suffix(".reads"))
-    unchanged = code.fingerprint(part, read) == inputs.Snapshot(CHECKOUT).fingerprint(part, read)
-    results.write(LOGS, result if unchanged else result._replace(verdict=OUTDATED), code, read)
-    return result
+    return Result(part, time.monotonic() - began, verdict(status, text))
 
 
-def run_lane(lane: Lane, before: Sequence[str] = ()) -> list[Result]:
+def run_lane(lane: Lane) -> list[Result]:
     """Run parts one after another, also after a failure."""
-    return [run_part(part, before) for part in lane if not _interrupted.is_set()]
+    return [run_part(part) for part in lane]
 
 
 def run_stage(stage: Stage) -> list[Result]:
@@ -162,8 +145,7 @@ def table(rows: Sequence[Result], seconds: float) -> str:
 
     def line(row: Result) -> str:
         wall = f"{row.seconds:.0f} s" if row.seconds else ""
-        slow = f", but split it: over {parts.MINUTES} minutes" if row.seconds > 60 * parts.MINUTES else ""
-        return f"{row.part:<26}{wall:>8}  {row.verdict}{slow if row.verdict == OK else ''}"
+        return f"{row.part:<30}{wall:>8}  {row.verdict}"
 
     return "\n".join(map(line, [*rows, Result("together", seconds, "")]))
 
@@ -183,68 +165,13 @@ def run_stages(stages: Sequence[Stage]) -> int:
     return int(any(row.verdict == FAILED for row in rows))
 
 
-def known(names: Sequence[str]) -> list[Result]:
-    """Return the results of these parts on the present code."""
-    code = inputs.Snapshot(CHECKOUT)
-    return [results.read(LOGS, name, code) for name in names]
-
-
-def stages_for(due: Sequence[str]) -> list[Stage]:
-    """Return the stages of `make test` with only these parts, and with those that prepare the machine for them."""
-    wanted = set(due) & set(QUICK)
-    if wanted:
-        wanted.update(*BASICS.lanes)
-    if wanted & {part for lane in (*WITH_LOCAL, *GUESTS) for part in lane}:
-        wanted.update(PREPARING)
-    stages = []
-    for stage in STAGES["test"]:
-        lanes = [tuple(part for part in lane if part in wanted) for lane in stage.lanes]
-        if any(lanes):
-            stages.append(Stage(tuple(filter(None, lanes)), stage.workers, stage.sets_up and bool(lanes[0])))
-    return stages
-
-
-def run_due(due: Sequence[str]) -> None:
-    """Run parts of `make test` in their lanes, then the two lanes of long parts, and then the others alone."""
-    for stage in stages_for(due):
-        run_stage(stage)
-    first, second = (tuple(part for part in lane if part in due) for lane in (FIRST_LANE, SECOND_LANE))
-    paired = first + second if first and second else ()
-    if paired:
-        run_stage(BASICS)
-        with ThreadPoolExecutor(1) as pool:
-            beside = pool.submit(run_lane, second)  # the first lane removes `local`
-            try:
-                run_lane(first, BEFORE_LONG)
-                beside.result()
-            except KeyboardInterrupt:
-                _interrupted.set()
-                raise
-    run_lane(tuple(part for part in due if part not in (*QUICK, *paired)), BEFORE_LONG)
-
-
 def main(argv: Sequence[str]) -> int:
-    """Run or show a suite. Return 0 if it has passed."""
+    """Run a suite. Return 0 if no part has failed."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("suite", choices=[*STAGES, *SUITES])
-    parser.add_argument("--part", help="run this long part, or all whose names start so, even if they have passed")
-    parser.add_argument("--show", action="store_true", help="only show what has passed on the present code")
-    args = parser.parse_args(argv)
+    parser.add_argument("suite", choices=STAGES)
+    suite = parser.parse_args(argv).suite
     LOGS.mkdir(parents=True, exist_ok=True)
-    if args.suite in STAGES:
-        if args.part or args.show:
-            parser.error(f"--part and --show need one of: {', '.join(SUITES)}")
-        return run_stages(STAGES[args.suite])
-    names = parts.named(FORMER.get(args.part, args.part), RELEASE + NIGHTLY) if args.part else SUITES[args.suite]
-    if not names:
-        parser.error(f"no long part is named {args.part}; choose from: {', '.join(RELEASE + NIGHTLY)}")
-    rows = known(names)
-    print(table(rows, sum(row.seconds for row in rows)), flush=True)
-    if not args.show and (due := [row.part for row in rows if args.part or row.verdict != OK]):
-        run_due(due)
-        rows = known(names)
-        report(rows, sum(row.seconds for row in rows))
-    return int(any(row.verdict not in (OK, UNSUPPLIED) for row in rows))
+    return run_stages(STAGES[suite])
 
 
 if __name__ == "__main__":

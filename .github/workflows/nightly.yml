@@ -1,4 +1,4 @@
-# `make test-nightly` takes hours, and GitHub ends a job after six. So each part has a job. See CONTRIBUTING.md.
+# The rota takes many hours, and GitHub ends a job after six. So each part has a job. See CONTRIBUTING.md.
 name: Nightly
 
 'on':
@@ -18,6 +18,18 @@ jobs:
         with: {persist-credentials: false}
       - uses: ./.github/actions/debian
 
+  gate:
+    needs: downloads
+    runs-on: ${{ vars.UTOPIA_RUNNER || 'ubuntu-24.04' }}
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          fetch-depth: 0  # the upgrade starts from an older commit
+      - uses: ./.github/actions/debian
+      - run: sudo .ci/debian make gate
+
   nightly:
     needs: downloads
     runs-on: ${{ vars.UTOPIA_RUNNER || 'ubuntu-24.04' }}  # CONTRIBUTING.md names the size
@@ -26,13 +38,7 @@ jobs:
       fail-fast: false
       matrix:
         part:
-          - release-history
-          - release-local
-          - release-others-upgrade
-          - release-others-growth
-          - release-others-host
-          - release-others-vagrant
-          - release-others-rest
+          - nightly-history
           - nightly-services-console
           - nightly-services-mesos
           - nightly-services-images
@@ -41,6 +47,7 @@ jobs:
           - nightly-local-releases
           - nightly-local-tasks
           - nightly-local-compose
+          - nightly-local-rotation
           - nightly-local-damage
           - nightly-local-faults
           - nightly-local-machines
@@ -60,7 +67,14 @@ jobs:
           - nightly-others-network
           - nightly-others-company
           - nightly-others-site
-          - nightly-others-upgrade
+          - nightly-others-encryption
+          - nightly-others-host
+          - nightly-others-vagrant
+          - nightly-upgrade-0.1.0
+          - nightly-upgrade-0.2.0
+          - nightly-upgrade-0.3.0
+          - nightly-upgrade-0.4.0
+          - nightly-upgrade-0.5.0
           - nightly-others-rest
           - nightly-molecule
           - nightly-box-vagrant
@@ -74,7 +88,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2  # tests install programs from conda-forge with it
         with: {init-shell: none}
       - uses: ./.github/actions/debian
-      - run: sudo env "PATH=$PATH" .ci/debian make test-nightly PART=${{ matrix.part }}
+      - run: sudo env "PATH=$PATH" .ci/debian make rota PART=${{ matrix.part }}
       - uses: actions/upload-artifact@v6
         if: always()
         with:

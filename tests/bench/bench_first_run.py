@@ -22,7 +22,7 @@ from typing import NamedTuple
 sys.path.insert(0, str(Path(__file__).parents[1]))
 
 from harness import clean_machine
-from labs.older_release import COMMITS
+from labs.released import COMMITS
 
 from bootstrap import __version__
 from bootstrap.base import engine, paths

@@ -102,7 +102,8 @@ def marathon(local: Cluster) -> MarathonApi:
 def load(local: Cluster, request: pytest.FixtureRequest) -> Iterator[Load]:
     """Yield steady requests to an application. After the test, check that no confirmed deployment was lost."""
     # Long operations get some 40 requests a second: client, edge and logs take their processor time from the run.
-    pause = 0.1 if request.node.get_closest_marker("release") else PAUSE_SECONDS
+    is_long = request.path.parent.name == "operations" and any(map(request.node.get_closest_marker, parts.LONG))
+    pause = 0.1 if is_long else PAUSE_SECONDS
     with steady_load(local, pause) as made:
         yield made
 

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import parts
 import pytest
+from labs.released import COMMITS
 
 TESTS = Path(parts.__file__).parent
 FILES = sorted(TESTS.rglob("test_*.py"))
@@ -72,13 +73,25 @@ def test_every_file_is_collected_by_the_parts_of_its_tests():
             assert all(parts.collects(part, str(step)) for step in (path, *path.parents[:-1]))
 
 
+def test_the_upgrade_from_a_release_is_a_part_of_its_own():
+    for name in ("nightly-upgrade-0.1.0", "nightly-upgrade-0.5.0", "release-upgrade"):
+        command = [sys.executable, "-m", "pytest", "-q", "--collect-only", f"--part={name}", "tests"]
+        found = re.findall(r"::test_\w+\[(.+)\]", subprocess.check_output(command, cwd=TESTS.parent, text=True))
+        assert found == [parts.PARTS[name].case or list(COMMITS)[-1]]
+
+
+def test_a_new_test_cannot_lengthen_the_gate(run):
+    text = "import pytest\n@pytest.mark.release\ndef test_it(): pass"
+    assert "no part runs tests/e2e/test_new.py::test_it" in run("e2e", text, "--part=e2e-others")
+
+
 def test_each_path_exists_and_has_one_part_in_a_suite():
     for name, part in parts.PARTS.items():
         assert parts.named(name) == [name]
         for path in part.paths:
             assert (TESTS / path).exists()
             for local in (True, False) if part.local is None else (part.local,):
-                assert parts.part_of(path, [name.split("-")[0], "local" * local]) == name
+                assert parts.part_of(path, [name.split("-")[0], "local" * local], part.case) == name
 
 
 def test_no_test_takes_an_address_from_the_command_hostname():
@@ -111,11 +124,6 @@ def run(tmp_path):
 def test_a_new_file_needs_no_entry(run, tmp_path, part, test):
     (tmp_path / "tests/unit/conftest.py").write_text("raise SystemExit")
     assert re.findall(r"::test_(\w+)", run("e2e", NEW, "--collect-only", f"--part={part}")) == [test]
-
-
-def test_a_mark_that_its_suite_would_not_find_is_an_error(run):
-    text = "from pytest import mark as m\n@m.nightly\ndef test_it(): pass"
-    assert "nightly-others-rest would not find tests/e2e/test_new.py" in run("e2e", text, "--part=e2e-others")
 
 
 def test_a_test_without_a_part_is_an_error(run):

@@ -9,7 +9,7 @@ from typing import Any
 
 import parts
 import pytest
-import run
+import rota
 import yaml
 from harness import downloads
 
@@ -48,7 +48,7 @@ def test_our_workflows_only_call_make_targets_in_debian() -> None:
         assert f"\n{found[1]}:" in MAKEFILE
         assert [name for name in re.findall(r"([A-Z]+)=", found[2]) if name not in MAKEFILE] == []
         targets.add(found[1])
-    assert targets == {"check", "test", "molecule", "test-nightly"}
+    assert targets == {"check", "test", "molecule", "gate", "rota"}
 
 
 @pytest.mark.parametrize("file", sorted(OURS.iterdir()), ids=lambda file: file.name)
@@ -84,7 +84,7 @@ def test_the_matrix_has_every_scenario() -> None:
 
 def test_the_night_has_every_part_of_the_long_tests() -> None:
     job = jobs(OURS / "nightly.yml")["nightly"]
-    assert sorted([*job["strategy"]["matrix"]["part"], *parts.SUPPLIED]) == sorted(run.RELEASE + run.NIGHTLY)
+    assert sorted([*job["strategy"]["matrix"]["part"], *parts.SUPPLIED]) == sorted(rota.PARTS)
     assert job["steps"][0]["with"]["fetch-depth"] == 0
     assert "setup-micromamba" in job["steps"][1]["uses"]
 

@@ -21,7 +21,7 @@ from labs.lab import bootstrap, healthy, say, wait_for
 
 from bootstrap.topology import config, plan
 
-pytestmark = [pytest.mark.e2e, pytest.mark.release]
+pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 
 NAME = "rented"
 SECONDS = 1200  # each wait ends as soon as the state is there

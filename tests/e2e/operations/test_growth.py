@@ -36,7 +36,7 @@ from bootstrap.phases.live import masters, members
 from bootstrap.topology import config, plan
 from utopia.model.names import data_folder
 
-pytestmark = [pytest.mark.e2e, pytest.mark.release]
+pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 
 NAME, NET = "growth", "172.30.96"
 COUNTER, NEW = "growth/counter", "agent-3"

@@ -25,7 +25,7 @@ from bootstrap.state.secrets import Secrets, user_of
 from bootstrap.topology import trees
 from bootstrap.topology.model import Cluster
 
-pytestmark = [pytest.mark.e2e, pytest.mark.release]
+pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 
 SECONDS = 5400  # for one command, on a busy machine
 WRITER = "i=0; while [ ! -e /tmp/stop ]; do echo line $i; i=$((i+1)); sleep 0.5; done; echo $i >/tmp/count; sleep 900"

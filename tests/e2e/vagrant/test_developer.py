@@ -20,7 +20,7 @@ from bootstrap.health.net import send
 from bootstrap.topology import backup
 from utopia.base import atomic
 
-pytestmark = [pytest.mark.e2e, pytest.mark.release]
+pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 
 NAME, PORT, ADMIN, DESTINATION = "vagrant", 10082, "admin-1", "/srv/backups"
 vagrant = partial(run_vagrant, NAME, timeout=1500)
