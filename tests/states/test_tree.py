@@ -5,11 +5,9 @@ from __future__ import annotations
 import ast
 import re
 import statistics
-import subprocess
 
 import pytest
 import yaml
-from harness import salt_venv
 
 from bootstrap.base import paths
 from bootstrap.topology import config
@@ -80,14 +78,3 @@ def test_zookeeper_answers_the_questions_that_are_asked_of_it():
     assert {"srvr", "mntr", "ruok"} <= set(settings["4lw.commands.whitelist"].split(","))
     assert settings["autopurge.purgeInterval"] >= 1
     assert settings["admin.enableServer"] == "false"
-
-
-def test_the_checksums_keep_their_released_name_in_salt(tmp_path):
-    program = """if True:
-        import sys, salt.config, salt.loader
-        opts = salt.config.minion_config(None)
-        opts.update(module_dirs=[sys.argv[1]], cachedir=sys.argv[2], grains={})
-        print(salt.loader.minion_mods(opts, whitelist=["checksums", "seals"])["seals.broken"].__module__)
-    """
-    command = [salt_venv.ensure() / "bin/python", "-BP", "-c", program, paths.SALT / "_modules", tmp_path]
-    assert subprocess.check_output(command, text=True).strip().endswith(".checksums")

@@ -71,14 +71,3 @@ def utopia(
         return shown
 
     return run
-
-
-@pytest.fixture
-def without_sets(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Let the console answer requests for sets as 0.4.0 does: it has no such route."""
-    real = client.Console.stream
-    monkeypatch.setattr(
-        client.Console,
-        "stream",
-        lambda own, path, *rest, **more: real(own, path.replace("/sets/", "/no/"), *rest, **more),
-    )

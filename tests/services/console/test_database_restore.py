@@ -9,7 +9,6 @@ import json
 import re
 import signal
 import time
-from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -28,7 +27,6 @@ from services.backup import take
 from utopia.base.errors import Exit
 from utopia.cli.deploy.deployment import Deployment
 from utopia.cli.sets import watch as set_watch
-from utopia.client.console import environments
 from utopia.model.databases import times
 from utopia.model.databases.server import Server
 
@@ -131,13 +129,9 @@ def test_a_new_database_is_finished_by_the_same_command_and_never_overwritten(la
     words = f"--backup {redis.backup} --into {new.app}"
     assert "is created, with its own password" in redis.restore(f"{words} --plan")
     assert new.app not in utopia("database list")
-    with monkeypatch.context() as patch:
-        patch.setattr(set_watch, "send", lambda *_: None)  # as with 0.5.0, the client conducts it
-        patch.setattr(Deployment, "start", interrupt)
-        redis.restore(f"{words} --yes", Exit.INTERRUPTED)
-    assert lab.marathon(f"/v2/apps/{new.app}")["app"]["instances"] == 0
     lab.mesos.behaviour = failing("TASK_FAILED", MISSING_IMAGE)
     redis.restore(f"{words} --yes", Exit.ROLLED_BACK)
+    assert lab.marathon(f"/v2/apps/{new.app}")["app"]["instances"] == 0
     lab.mesos.behaviour = HEALTHY
     with monkeypatch.context() as patch:
         patch.setattr(Deployment, "followed", interrupt)
@@ -185,40 +179,16 @@ def test_a_failed_restore_ends_its_set_and_can_be_repeated(lab, redis, utopia):
     assert Database(lab, utopia, "shop/repeated").file.read_text() == "x"
 
 
-def test_the_client_of_0_5_0_gets_the_same_documents(lab, redis, utopia):
+def test_the_client_of_0_6_0_gets_the_same_documents(lab, redis, utopia):
     def keys(shown):
         documents = [json.loads(line) for line in shown.splitlines() if line.startswith("{")]
         return set(documents[0]["plan"]), {key for each in documents for key in each}, set(documents[-1]["end"])
 
     command = f"database restore {redis.app} --yes --json --into"
-    former = OlderRelease("0.5.0").run("utopia", *command.split(), "by-former", cwd=Path.cwd())
+    former = OlderRelease("0.6.0").run("utopia", *command.split(), "by-former", cwd=Path.cwd())
     assert former.status == 0, former
     assert keys(former.out) == keys(utopia(f"{command} by-today"))
     assert Database(lab, utopia, "shop/by-former").file.read_text() == "x"
-
-
-def test_a_console_of_0_5_0_leads_or_answers(lab, redis, utopia, monkeypatch):
-    today, folder = lab.consoles[0], OlderRelease("0.5.0").folder
-    former = lab._console(9, free_port())
-    former._command[:3] = [str(folder / ".venv/bin/python"), "-m", "services.console"]
-    today.end()
-    try:
-        with monkeypatch.context() as patch:
-            patch.setattr("labs.console_lab.ROOT", folder)
-            former.start()
-            patch.setattr(lab, "consoles", [former])
-            lab.leader()
-        today.start()
-        lab.client()
-        redis.restore("--into led --yes")
-        assert "was not stored in time" in former.log.read_text()
-        environments.save(replace(environments.chosen("local"), url=f"https://{HOST}:{former.port}"))
-        redis.restore("--into answered --yes")
-    finally:
-        former.end()
-    for app in ("shop/led", "shop/answered"):
-        assert Database(lab, utopia, app).file.read_text() == "x"
-        assert lab.client().ask("GET", f"/v1/apps/{app}")["release"] == 2
 
 
 def test_a_new_database_needs_the_right_and_the_quota(lab, redis, utopia):

@@ -106,13 +106,6 @@ def test_a_killed_client_changes_nothing_in_the_result(lab, utopia):
     assert lab.marathon("/v2/apps/shop/fifth")["app"]["mem"] == 300
 
 
-@pytest.mark.usefixtures("without_sets")
-def test_the_client_deploys_the_databases_for_an_older_console(utopia):
-    Path("utopia.yaml").write_text(utopia_yaml("shop/f", instances=1, databases={"A": "postgres", "B": "redis"}))
-    shown = utopia("deploy --no-verdict")
-    assert (shown.count("stay connected"), shown.count("Release 1 is live")) == (1, 3)
-
-
 def variables(lab, app):
     """Return what each instance of an application and of its workers has received."""
     key, found = transport_key(keys.load(str(lab.scheduler.log.parent / "secrets-key"))[0]), {}

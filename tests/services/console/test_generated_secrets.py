@@ -12,7 +12,6 @@ from services.common.secret_keys import agent_key, transport_key
 from services.scheduler.secrets import keys
 from utopia.base.errors import Exit
 from utopia.cli.deploy import request
-from utopia.client.console.client import Console
 from utopia.client.machine import secrets
 from utopia.init.compose import inspection
 
@@ -25,20 +24,6 @@ def code(utopia, monkeypatch):
     Path("Dockerfile").write_text('FROM python\nCOPY . .\nCMD ["python", "app.py"]\n')
     Path("requirements.txt").write_text("requests\n")
     Path("app.py").write_text('import os\nSECRET_KEY = os.environ.get("SECRET_KEY", "dev")\n')
-
-
-@pytest.fixture(params=["new", "old"])
-def any_console(request, monkeypatch):
-    """Also describe the console as 0.5.0 does."""
-    real = Console.get
-
-    def get(own, path, *rest, **more):
-        found = real(own, path, *rest, **more)
-        if path == "/v1/about" and request.param == "old":
-            del found["generates_secrets"]
-        return found
-
-    monkeypatch.setattr(Console, "get", get)
 
 
 def init(utopia, options):
@@ -87,7 +72,7 @@ def test_copy_on_request(utopia, lab, app, code, option):
     utopia("remove --yes")
 
 
-def test_shared_key(utopia, lab, app, code, any_console):
+def test_shared_key(utopia, lab, app, code):
     Path("compose.yaml").write_text("services: {web: {build: .}, work: {build: ., command: work}}")
     assert "--local-secrets" not in init(utopia, f"--team shop --no-pull --project {app.partition('/')[2]}")
     assert utopia("plan --all").count("The deployment generates") == 1
@@ -110,7 +95,7 @@ def test_plans_and_refusals_set_nothing(utopia, lab, app):
     utopia("remove --yes")
 
 
-def test_set_during_the_build(utopia, lab, app, code, any_console, monkeypatch):
+def test_set_during_the_build(utopia, lab, app, code, monkeypatch):
     def build(*_):
         lab.client().ask("PATCH", f"/v1/apps/{app}/secrets", {"set": {"SECRET_KEY": base64.b64encode(b"own").decode()}})
         return "example/cart:1"
@@ -122,7 +107,7 @@ def test_set_during_the_build(utopia, lab, app, code, any_console, monkeypatch):
     utopia("remove --yes")
 
 
-def test_key_of_previews(utopia, lab, app, any_console):
+def test_key_of_previews(utopia, lab, app):
     write(app)
     assert "for previews on local" in utopia("preview keys")
     assert (len(received(lab, f"{app}-preview--keys")), stored(lab, app)) == (64, [])

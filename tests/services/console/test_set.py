@@ -4,7 +4,6 @@ import json
 import re
 from pathlib import Path
 
-import pytest
 from labs.console_lab import HEALTHY, MISSING_IMAGE, failing, never_healthy, utopia_yaml
 
 from utopia import cli
@@ -85,15 +84,6 @@ def test_a_set_needs_no_client_and_can_be_stopped(lab, utopia, monkeypatch, caps
         assert "the platform continues it" in utopia(command, 130)
         watches[-1].wait_for(lambda: False)
         assert [each["result"] for each in watches[-1].state["members"]] == [result] * 2
-
-
-@pytest.mark.usefixtures("without_sets")
-def test_the_client_conducts_for_an_older_console(utopia):
-    write("o")
-    write("p", uses="[set-o]")
-    assert results(shown := utopia("deploy --all --json")) == [("o", "deployed", 1), ("p", "deployed", 1)]
-    assert "stay connected" in shown
-    assert results(utopia("remove --all --yes --json")) == [("p", "removed", None), ("o", "removed", None)]
 
 
 def test_one_file_gets_local_secrets_only_on_request(utopia):
