@@ -28,7 +28,7 @@ def test_parts_that_need_the_image_together_build_it_once(monkeypatch, tmp_path)
             images.add(words[-1])
 
     monkeypatch.setenv("UTOPIA_CACHE_DIR", str(tmp_path))
-    monkeypatch.setattr(bare_hosts.image, "base_reference", base_reference)
+    monkeypatch.setattr(bare_hosts.image_base, "base_reference", base_reference)
     monkeypatch.setattr(bare_hosts, "inspect", inspect)
     monkeypatch.setattr(bare_hosts, "docker", docker)
     monkeypatch.setattr(bare_hosts, "attempt", docker)

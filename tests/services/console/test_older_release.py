@@ -6,17 +6,19 @@ from pathlib import Path
 
 import pytest
 from labs.older_release import OlderRelease
+from labs.released import COMMITS
 from releases import files
 from releases.probes import developers
 
 pytestmark = pytest.mark.nightly
+LATEST = list(COMMITS)[-1]
 OPEN = (
     "import json, sys; from releases.probes import developers as d; print(json.dumps(d.answers(json.load(sys.stdin))))"
 )
 
 
 def test_the_old_console_lists_and_rolls_back_new_releases():
-    old, stored = OlderRelease(files.latest()), developers.story()[0] | {"files": {}}
+    old, stored = OlderRelease(LATEST), developers.story()[0] | {"files": {}}
     done = old.run("python", "-c", OPEN, env={"PYTHONPATH": str(old.folder / "tests")}, typed=json.dumps(stored))
     assert done.status == 0, done
     found = json.loads(done.out)
@@ -26,7 +28,7 @@ def test_the_old_console_lists_and_rolls_back_new_releases():
 
 
 def test_the_old_command_line_deploys_and_rolls_back():
-    old, stored = OlderRelease(files.latest()), files.read(files.latest(), "developers")["stored"]
+    old, stored = OlderRelease(LATEST), files.read(LATEST, "developers")["stored"]
 
     async def story():
         async with developers.running_with_checks(stored) as platform:
