@@ -63,7 +63,7 @@ processes:                    # workers with the same image; not with `data`
 
 databases:                    # created by the first deployment; each variable gets a URL
   DATABASE_URL: postgres      # or mariadb, or redis
-  CACHE_URL: {engine: redis, name: cache, version: 7, memory: 128, cpu: 1}
+  CACHE_URL: {engine: redis, name: cache, version: 7, memory: 128, cpu: 1, evict: true}
 data: /var/lib/cart           # a folder that stays, or a list of them
 backup: ./write-dump          # runs in the instance before each backup
 uses: [db, pay/invoices]      # other applications that this one calls, as db and invoices.pay

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from services.console.platform import image_programs, registries
 from services.console.rules.finding import Finding
 from services.console.settings import Settings
-from utopia.model.databases import server
+from utopia.model.databases import server, tags
 
 _LABEL = "utopia.database.program"  # as in the image's Dockerfile
 
@@ -33,7 +33,20 @@ async def chosen(settings: Settings, new: server.Server, folder: str, tag: str) 
     for image in present:
         if not await is_outdated(settings, f"{image}@{known[image].digest}"):
             return Choice(image)
-    return Choice(present[0], is_outdated=True) if present else Choice(images[-1], is_missing=True)
+    if present:
+        return Choice(present[0], is_outdated=True)
+    if not new.evict and (plain := await _current(settings, [each.removesuffix(tags.suffix(new)) for each in images])):
+        return Choice(plain)
+    return Choice(images[-1], is_missing=True)
+
+
+async def _current(settings: Settings, images: list[str]) -> str:
+    """Return the first image whose label proves that it reads settings. Redis of release 0.4.0 always evicts."""
+    known = await registries.look_up(settings, images)
+    for image in (f"{each}@{known[each].digest}" for each in images if known[each].digest):
+        if _LABEL in (await image_programs.own_labels(settings, image) or ()):
+            return image
+    return ""
 
 
 async def is_outdated(settings: Settings, image: str) -> bool:

@@ -136,7 +136,9 @@ def _database_conflicts(apps: Mapping[str, Application], plans: Mapping[str, Pla
         for each in app.databases.values():
             if (name := f"{app.team}/{each.name}") in plans:
                 yield f"{name} is a member, and a database of {app.id}"
-            for key, value in (("engine", each.engine), ("version", each.version), ("sort order", each.sort)):
+            evict = "" if each.evict is None else str(each.evict)
+            settings = {"engine": each.engine, "version": each.version, "sort order": each.sort, "eviction": evict}
+            for key, value in settings.items():
                 if value and (other := first.setdefault((name, key), (app.id, value)))[1] != value:
                     yield f"{other[0]} and {app.id} differ in the {key} of {name}"
         for due in plans[app.id].databases:  # a set has only one built image for each database

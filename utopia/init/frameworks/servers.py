@@ -209,9 +209,7 @@ def add_redis(code: Code, proposal: Proposal) -> None:
             "and add `REDIS_URL: redis` to `databases`"
         )
         return
-    options: dict[str, object] = {"evict": False} if queues else {}  # an evicted key would be a lost job
-    if urls[1:]:
-        options |= {"name": f"{proposal.settings.get('name', 'app')}-redis"}
+    options = {"name": f"{proposal.settings.get('name', 'app')}-redis"} if urls[1:] else {}
     for name in urls or ["REDIS_URL"]:
         proposal.database(name, "redis", "the code calls it", variables=variables, **options)
 

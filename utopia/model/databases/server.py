@@ -139,4 +139,5 @@ def _like(app: Application, name: str, engine: str, version: str) -> Server:
         owner=app.owner,
         labels={key: value for key, value in app.labels.items() if not key.startswith((_LABEL, "HAPROXY_"))},
         only=app.place.only,
+        evict=engine != "redis",  # the other engines have no such setting, and store none
     )

@@ -9,6 +9,7 @@ from utopia.base.sizes import byte_size
 from utopia.model.databases import server
 
 _RECOVERS = "Writes resume by themselves when there is enough space. A restart does not help."
+_CACHE = "or, only for a cache, set `evict: true` there: Redis then deletes keys that have an expiry"
 _RESET = "BEGIN READ WRITE; ALTER DATABASE app RESET {0}; ALTER ROLE app RESET {0}; COMMIT"
 
 
@@ -61,6 +62,7 @@ def _steps(health: Health, *, has_exec: bool) -> list[str]:
         "memory-full": [
             *([f"{inside} connect --memkeys    find the largest keys, to delete some"] if has_exec else ()),
             more_memory(health.server),
+            *(() if health.server.evict else [_CACHE]),
         ],
         "refused": [logs],
     }

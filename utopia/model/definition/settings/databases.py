@@ -182,5 +182,6 @@ class Database:
     evict: bool | None = setting(
         values.yes,
         None,
-        "Whether a full Redis deletes keys that have an expiry. Default: its present choice, at first `true`",
+        "Whether a full Redis deletes keys that have an expiry, as a cache should. Otherwise it rejects writes. "
+        "Default: its present choice, at first `false`",
     )

@@ -140,3 +140,45 @@ def test_an_older_client_cannot_drop_settings(platform):
     put(platform, replace(OLD, name="cart", extensions=("postgis",), sort="de"))
     with pytest.raises(ConsoleError, match="would lose its settings for postgis, `sort`"):
         asyncio.run(platform.plan("deploy", file=replace(OLD, name="cart").file(), image="image:15"))
+
+
+def evicts(due):
+    return definition.read(due["request"]["file"], "", "").config.get("EVICT") != "never"
+
+
+@pytest.mark.parametrize(("setting", "expected"), [({}, False), ({"evict": False}, False), ({"evict": True}, True)])
+def test_a_new_redis_evicts_only_on_request(platform, setting, expected):
+    [due] = plan(platform, engine="redis", **setting)["databases"]
+    assert evicts(due) == expected
+
+
+@pytest.mark.parametrize("evict", [True, False])
+def test_a_redis_keeps_its_eviction_until_a_file_names_another(platform, evict):
+    put(platform, replace(OLD, engine="redis", version="7", evict=evict))
+    assert "databases" not in plan(platform, engine="redis", name="db")
+    [due] = plan(platform, engine="redis", name="db", memory=400)["databases"]
+    assert (evicts(due), due["request"]["image"]) == (evict, "image:15")
+    [due] = plan(platform, engine="redis", name="db", evict=not evict)["databases"]
+    assert evicts(due) != evict
+
+
+@pytest.mark.parametrize(
+    ("labels", "image"),
+    [
+        (["utopia.database.program"], "base/databases/redis:7@sha256:1"),
+        ([], "shop/databases/redis:7-with-settings"),
+        (None, "shop/databases/redis:7-with-settings"),
+    ],
+    ids=["current", "0.4.0", "unknown"],
+)
+def test_a_new_redis_gets_no_image_that_may_evict(platform, monkeypatch, labels, image):
+    async def look_up(_settings, images):
+        return {each: registries.Lookup("sha256:1" if each.endswith(":7") else "") for each in images}
+
+    async def own_labels(_settings, _image):
+        return labels
+
+    monkeypatch.setattr(registries, "look_up", look_up)
+    monkeypatch.setattr(image_programs, "own_labels", own_labels)
+    [due] = plan(platform, engine="redis", version=7)["databases"]
+    assert (due["request"]["image"], bool(due["build"])) == (f"r.example.com/{image}", not labels)

@@ -80,7 +80,8 @@ def test_releases_that_pass_alone_are_refused_together(console, monkeypatch, siz
     ("files", "expected"),
     [
         ([store(), store(engine="postgres")], "differ in the engine of shop/store"),
-        ([store(), store(evict=False)], "need different images of shop/store"),
+        ([store(), store(evict=True)], "need different images of shop/store"),
+        ([store(evict=False), store(evict=True)], "differ in the eviction of shop/store"),
         ([store(), {}, {}], "shop/store is a member, and a database of shop/a"),
         ([{"routes": ["a.example.org"]}] * 2, "both have the route"),
         ([{"uses": ["b"]}, {}], "shop/b does not exist"),

@@ -239,7 +239,7 @@ Express with knex and a queue:
   settings:
     databases:
       DATABASE_URL: {engine: postgres, variables: {PGHOST: host, PGUSER: user, PGPASSWORD: password, PGDATABASE: name}}
-      REDIS_URL: {engine: redis, evict: false}
+      REDIS_URL: redis
     release: npx --no -- knex migrate:latest
   dockerfile: ["RUN npm install\n"]
 Sequelize with an image that lacks its tool:

@@ -122,7 +122,9 @@ def test_one_server_has_two_schemes_and_further_databases():
         ("postgres, sort: no", "15-with-settings"),
         ("postgres, extensions: [vector, postgis]", "17-with-postgis-vector"),
         ("mariadb, further: {B: b, C: c}", "10.11-with-settings"),
+        ("redis", "7-with-settings"),
         ("redis, evict: false", "7-with-settings"),
+        ("redis, evict: true", "7"),
     ],
 )
 def test_settings_are_kept_and_choose_the_image(settings, tag):

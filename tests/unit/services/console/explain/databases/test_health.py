@@ -165,3 +165,12 @@ def test_the_page_keeps_queries_and_backups_to_the_team(shop, monkeypatch):
     archive["doubt"] = "damage"
     console = shop(said(), backup=Endpoints(("https://127.0.0.1",)))
     assert "<dt>uncertain</dt>" in ask(console, "/apps/shop/db", token=login(console, "later", "shop")).html
+
+
+@pytest.mark.parametrize("evict", [False, True])
+def test_a_full_redis_names_the_ways_out(shop, evict):
+    shop(said(cause="memory-full"))
+    console = database_console.console(replace(DB, engine="redis", version="7", evict=evict))
+    steps = "\n".join(why(console, "shop/cart")["problems"][0]["next"])
+    assert "set `memory: 512` for db" in steps
+    assert ("set `evict: true`" in steps) != evict
