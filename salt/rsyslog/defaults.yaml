@@ -6,7 +6,7 @@ state_dir: /var/lib/log-shipper  # positions, buffers and rejected lines
 buffer_megabytes: 512
 buffer_file_kilobytes: 128  # never lower it: rsyslog 8.2302 cannot read on in a file that is larger
 batch: 256  # lines per request to the log index
-memory: 256M  # memory limit of the service; a line can have 4 MB
+memory: 512M  # memory limit of the service; a trace that fills a log file needs 300 MB
 statistics_seconds: 10  # time between two reports of its counters
 # First words of traces, in addition to names of classes with dots (java.lang.Error: ...). The lines below belong to them.
 trace_heads:

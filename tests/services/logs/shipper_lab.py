@@ -202,6 +202,11 @@ class Shipper:
                 held.add(descriptor.stat().st_ino)
         return {path.stat().st_ino for path in self.log.parent.iterdir()} <= held
 
+    def most_memory(self) -> int:
+        """Return the most bytes that rsyslog has had in memory."""
+        assert self._process
+        return int(re.findall(r"VmHWM:\s*(\d+)", Path(f"/proc/{self._process.pid}/status").read_text())[0]) * 1024
+
     @property
     def written(self) -> int:
         return self._written

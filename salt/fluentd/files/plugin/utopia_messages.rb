@@ -6,13 +6,16 @@ module Utopia
   # Turns the lines of one log file in Docker's format into messages: it joins the pieces of long lines, and traces.
   # The rules are those of salt/rsyslog/files/rsyslog.conf, so that both shippers give a message the same id.
   class Messages
-    MOST_BYTES = 4 << 20
+    MOST_WAITING = 16 << 20 # bytes of the file
+    MOST_BYTES = 4 << 20 # of a message. Further pieces of its line are cut
+    MOST_OF_A_TRACE = 256 << 10 # further lines start a new message
+    PIECE = 16 << 10 # Docker splits lines at this size
     LABELS = { "app" => "MARATHON_APP_ID", "task" => "MESOS_TASK_ID", "version" => "MARATHON_APP_VERSION" }.freeze
     STREAMS = %w[stdout stderr].freeze
     TIME = /\A\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z\z/
     OF_A_TRACE = /\A([ \t]|Caused by:)/
     END_OF_A_TRACE = /\A[A-Za-z_][A-Za-z0-9_.]*(Error|Exception|Warning|Interrupt|Exit)(:|$)/ # in Python
-    Open = Struct.new(:line, :text, :trace)
+    Open = Struct.new(:line, :text, :trace, :bytes, :piece)
 
     # `last`: matches the lines that nothing can be added to.
     def initialize(path, last)
@@ -29,13 +32,14 @@ module Utopia
 
       @lines << line
       @bytes += text.bytesize
-      @last.match?(text) || @bytes >= MOST_BYTES ? flush : []
+      @last.match?(text) || @bytes >= MOST_WAITING ? flush : []
     end
 
     # Return the messages of all waiting lines.
     def flush
       lines, @lines, @bytes = @lines, [], 0
-      lines.group_by { |line| line["stream"] }.values.flat_map { |of_stream| joined(of_stream) }.map { |open| message(open) }
+      found = lines.group_by { |line| line["stream"] }.values.flat_map { |of_stream| joined(of_stream) }
+      found.map { |open| message(open, lines.last["time"]) }
     end
 
     def waiting?
@@ -56,25 +60,35 @@ module Utopia
     def joined(lines)
       lines.each_with_object([]) do |line, found|
         text, open = clean(line["log"]), found.last
-        if open && !open.text.end_with?("\n")
-          open.text << text
-        elsif open && (OF_A_TRACE.match?(text) || (open.trace && END_OF_A_TRACE.match?(text)))
+        if open && !open.piece.end_with?("\n")
+          open.text << text if open.bytes < MOST_BYTES
+        elsif open && open.bytes < MOST_OF_A_TRACE && (OF_A_TRACE.match?(text) || (open.trace && END_OF_A_TRACE.match?(text)))
           open.text << text
           open.trace = true
         else
-          found << Open.new(line, text, false)
+          found << (open = Open.new(line, text.dup, false, 0))
         end
+        open.bytes += text.bytesize
+        open.piece = text
       end
     end
 
-    def message(open)
+    # `latest`: the time of the last line that was read with it.
+    def message(open, latest)
       time, stream, attrs = open.line.values_at("time", "stream", "attrs")
       names = attrs.is_a?(Hash) ? LABELS.transform_values { |label| attrs[label] } : {}
       names = names.select { |_, value| value.is_a?(String) && !value.empty? }.transform_values { |value| clean(value) }
       id = "#{@container}-#{time}-#{stream}"
       # All pieces of a line have the same time. A late piece must not become the first one of another line.
-      id += "-#{open.text.bytesize}" unless open.text.end_with?("\n")
-      document(id, time, stream, open.text.delete_suffix("\n")).merge(names)
+      whole, text = open.piece.end_with?("\n"), open.text.delete_suffix("\n")
+      id += "-#{open.bytes}" unless whole
+      missing = open.bytes - (whole ? 1 : 0) - text.bytesize
+      text += " [line cut: #{missing} more bytes]" if missing.positive?
+      if !whole && open.piece.bytesize >= PIECE
+        text += " [line continues in another message]"
+        id += "-#{Utopia.hash64(open.piece + latest)}"
+      end
+      document(id, time, stream, text).merge(names)
     end
 
     # It has no time of its own. The time of reading is not in its id, because it may be read again.
