@@ -21,10 +21,10 @@ from services.console.records.previews import Preview
 from services.console.records.spec import Spec
 from services.console.releases import from_file
 from services.console.releases.request import Request
-from services.console.rules import claims, published
+from services.console.rules import claims, published, shared_config
 from services.console.rules.finding import Finding, refuse
 from services.console.runs.scheduler import OURS, SWITCH
-from utopia.model.definition import Application, labels, references
+from utopia.model.definition import Application, items, labels, references
 from utopia.model.definition.previews import as_callers, name_in, parent, secret_owner
 from utopia.model.names import some
 
@@ -74,7 +74,8 @@ async def wanted(console: Console, request: Request, facts: Facts) -> tuple[Spec
     marked = {each.name for each in await secrets.listed(console, secret_owner(owner))} if owner else set(app.secrets)
     steps = {name: f"utopia secret set {name} --previews -a {owner}" for name in app.secrets if name not in marked}
     found = [await _obstacle(console, each, app.team, request.preview) for each in dict.fromkeys((app.id, *spec.uses))]
-    refuse([*filter(None, found), *_unfilled(app, steps)])
+    shared = shared_config.live_databases(app, items.parse(request.file, request.path), console.settings)
+    refuse([*filter(None, found), *shared, *_unfilled(app, steps)])
     app = replace(app, secrets={name: path for name, path in app.secrets.items() if name in marked})
     lines = [Change("warning", f"previews do not get the secret {name}; see `{step}`") for name, step in steps.items()]
     return spec.with_application(app), lines

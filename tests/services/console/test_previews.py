@@ -125,6 +125,16 @@ def test_a_failed_preview_and_one_that_is_deploying_can_end(lab, utopia):
     assert left(lab, row["name"]) == []
 
 
+def test_a_live_database_in_the_shared_config_refuses_a_preview_but_not_its_end(lab, utopia):
+    write("shop/ledger")
+    utopia("preview shared")
+    write("shop/ledger", config="{DATABASE_URL: 'postgres://db.example.com/ledger'}")
+    assert "environments: {preview: {config: {DATABASE_URL: ADDRESS}}}" in utopia("preview shared", Exit.INVALID)
+    utopia("restart -a shop/ledger-preview--shared")
+    assert "Deleted" in utopia("preview shared --end")
+    assert left(lab, "shared") == []
+
+
 def test_ordinary_applications_and_previews_never_take_each_other_over(lab, utopia):
     write("shop/a-preview--x", callers="[shop/previews]")
     assert "no such application" not in utopia("deploy")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from utopia.model.definition.application import Application
 from utopia.model.definition.declaring import Group, along, kind_of
@@ -22,6 +22,14 @@ def merged(document: Item, environment: str) -> Item:
         return document
     own = {key: item for key, item in differences.content.items() if key not in FIXED}
     return _merge(document, Item(differences.line, own))
+
+
+def at(document: Item, keys: Sequence[str]) -> str | list[Item] | dict[str, Item] | None:
+    """Return what a document has below these keys, or None."""
+    item: Item | None = document
+    for key in keys:
+        item = _entries(item).get(key)
+    return item.content if item else None
 
 
 def idle_removals(document: Item, environment: str) -> Iterator[Finding]:
