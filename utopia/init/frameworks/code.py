@@ -13,6 +13,7 @@ from typing import NamedTuple
 from utopia.init.dockerfiles import python_managers
 from utopia.init.dockerfiles.project import Document, Project, UnclearError
 from utopia.init.frameworks import image, reads, sources
+from utopia.init.frameworks.reads import Read
 
 _SUFFIXES = {
     "Python": (".py",),
@@ -28,6 +29,7 @@ _ASIDE = re.compile(
 )  # unless the application is there
 _EXAMPLE = re.compile(r"\.?env[._-](\w+\.)?(example|sample|template|dist|defaults?)|\.?(example|sample|template)\.env")
 _ASSIGNS = r"^[ \t]*(?:(?:const|let|var) )?(\w+) *:?= *(.*)"
+_OPTION = re.compile(r"""(?<!\S)--?(\w[\w.-]*)(?:=| +)["']?([^\s"';|-][^\s"';|]*)""")
 _DEPTH, _MOST_WORDS = 5, 4
 
 
@@ -174,6 +176,20 @@ class Code:
             file for name in sorted(names) if re.fullmatch(r"[\w.-]+", name) for file in self.project.below(name, 3)
         ]
         return sources.plain(f"{text}\n{self.project.text(*scripts)}")
+
+    @cached_property
+    def options(self) -> dict[str, str]:
+        """Return the value of each option in the container's command, by its name without dashes."""
+        found = _OPTION.findall(image.filled(self.start, self.image.variables))
+        return {name: value for name, value in found if "$" not in value}
+
+    @cached_property
+    def reads_by_line(self) -> dict[tuple[str, int], list[Read]]:
+        """Return the variables that each line of each file reads."""
+        found: dict[tuple[str, int], list[Read]] = {}
+        for each in self.reads:
+            found.setdefault((each.file, each.line), []).append(each)
+        return found
 
     @property
     def is_site(self) -> bool:

@@ -6,7 +6,7 @@ import posixpath
 import re
 
 from utopia.init.dockerfiles.project import search
-from utopia.init.frameworks import edits
+from utopia.init.frameworks import edits, overrides
 from utopia.init.frameworks.code import Code, Line
 from utopia.init.frameworks.proposal import DATA, Proposal
 from utopia.model.container_files import hidden, written
@@ -57,10 +57,9 @@ def add_uploads(code: Code, proposal: Proposal) -> None:
     names = [
         each.name for each in code.reads if re.search(r"(UPLOAD|MEDIA)\w*_(DIR|(FOLDER|PATH|ROOT|DEST)$)", each.name)
     ]
-    found = [folder for line in code.lines(_SAVES) if (folder := _folder(code, line))]
-    found += [
-        posixpath.normpath(posixpath.join(code.image.workdir, usual)) for name in names if (usual := code.default(name))
-    ]
+    found = [overrides.folder(code, line, folder) for line in code.lines(_SAVES) if (folder := _folder(code, line))]
+    values = (code.image.variables.get(name) or code.default(name) for name in names)
+    found += [posixpath.normpath(posixpath.join(code.image.workdir, each)) for each in values if each]
     found = found or _among_static_files(code) or _before_the_name(code)
     usable = [folder for folder in dict.fromkeys(found) if can_be_data(code, folder)]
     for folder in usable:

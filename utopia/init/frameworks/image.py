@@ -40,7 +40,7 @@ def of(dockerfile: str) -> Image:
     stages: dict[str, Image] = {}
     image = Image()
     for instruction, written in _INSTRUCTION.findall(dockerfile):
-        rest = _filled(written, image.variables)
+        rest = filled(written, image.variables)
         words = [word for word in _WORD.findall(rest) if not word.startswith("--")] or [""]
         match instruction.upper():
             case "FROM":
@@ -65,5 +65,6 @@ def of(dockerfile: str) -> Image:
     return image
 
 
-def _filled(text: str, variables: dict[str, str]) -> str:
+def filled(text: str, variables: dict[str, str]) -> str:
+    """Return the text with the values of these variables."""
     return re.sub(r"\$\{?(\w+)\}?", lambda found: variables.get(found[1], found[0])[:200], text)

@@ -34,7 +34,7 @@ def add(code: Code, proposal: Proposal) -> None:
     found, assigned = proposal.result(), _assigned(code)
     said = " ".join([*found.notes, *re.findall(r"ln -s .*", code.dockerfile), *(each.why for each in found.changes)])
     places = [*proposal.folders, *re.findall(r"(?<!\w)/[\w./-]*\w", said)]
-    variables = {**code.image.variables, **proposal.settings.get("config", {})}
+    variables = {**code.options, **code.image.variables, **proposal.settings.get("config", {})}
     known = {*map(posixpath.basename, places), *(name for name, value in variables.items() if proposal.keeps(value))}
     lines = []
     for line in writes:

@@ -6,7 +6,7 @@ import posixpath
 import re
 
 from utopia.client.screen import dangers
-from utopia.init.frameworks import edits, folders, tables
+from utopia.init.frameworks import edits, folders, overrides, tables
 from utopia.init.frameworks.code import Code, Line
 from utopia.init.frameworks.proposal import Proposal
 from utopia.model.container_files import hidden
@@ -47,6 +47,7 @@ def _folder(code: Code, proposal: Proposal, line: Line) -> str:
     """Keep or name the folder in this line, and return it."""
     steps = re.findall(r"""["'](\.\.)["'], *""", line.text[: line.match.start("path")])
     folder = posixpath.normpath(posixpath.join(folders.base_of(code, line), *steps, line.match["path"]))
+    folder = overrides.folder(code, line, folder)
     if proposal.keeps(folder):
         return folder
     if not folders.can_be_data(code, folder):

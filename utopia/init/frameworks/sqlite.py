@@ -6,7 +6,7 @@ import posixpath
 import re
 
 from utopia.client.screen import dangers
-from utopia.init.frameworks import edits, folders, servers
+from utopia.init.frameworks import edits, folders, overrides, servers
 from utopia.init.frameworks.code import Code, Line
 from utopia.init.frameworks.proposal import DATA, Proposal
 from utopia.model.container_files import written
@@ -15,6 +15,7 @@ WHAT = "the SQLite database"
 _JOINED = r"(?:path\.(?:join|resolve)|filepath\.Join)\((?:[^()]|\([^()]*\))*\)"
 _URL = re.compile(r"(sqlite[\w+]*:///?|file:)?([^?]*)(\?.*)?", re.DOTALL)
 _OPENED = r"""(?:sqlite3?\.(?:connect|Database)|new Database(?:Sync)?|sqlite\.Open|Open\("sqlite3?",) ?\(?\s*$"""
+_OPTION = re.compile(r"(?i)(db|database|sqlite3?|dsn)([-_.]?(path|file|name|url|dsn|db))?")
 _VARIABLE = "SQLITE_DATABASE"
 
 
@@ -33,11 +34,18 @@ def add(code: Code, proposal: Proposal) -> bool:
     ]
     named = [name for name in servers.in_production(names) if servers.engine_of(code.default(name)) == "sqlite"]
     paths += [name for name in named if not code.default(name).isalnum()]  # "sqlite3" alone names the driver
-    if variables := list(dict.fromkeys([*urls, *paths])):
+    lines = [(line, span) for line in code.lines(r"(?i)sqlite|\.db|database") if (span := _literal(line))]
+    given, replaced = _of_command(code, lines)
+    for value in given:
+        if not _kept_in_place(code, proposal, value, ""):
+            proposal.loses_sqlite = True
+            proposal.loss(f"the SQLite database that the command names; move it to {DATA} there, with `data: {DATA}`")
+    unused = {each.name for line in replaced for each in code.reads_by_line.get((line.file, line.number), ())}
+    if variables := [name for name in dict.fromkeys([*urls, *paths]) if name not in unused]:
         for name in variables:
             _by_variable(code, proposal, name, is_url=name in urls)
         return True
-    lines = [(line, span) for line in code.lines(r"(?i)sqlite|\.db|database") if (span := _literal(line))]
+    lines = [(line, span) for line, span in lines if line not in replaced]
     numbers: dict[str, int] = {}
     if len(lines) == 1 and (name := _replacing(code, *lines[0])):
         _by_variable(code, proposal, name, is_url=False)
@@ -45,12 +53,12 @@ def add(code: Code, proposal: Proposal) -> bool:
     for line, span in lines:
         number = numbers.setdefault(_file(line.text[slice(*span)]), len(numbers))
         _by_literal(code, proposal, line, span, f"{_VARIABLE}_{number + 1}" if number else _VARIABLE)
-    if not lines and not code.first(":memory:"):
+    if not (lines or given or code.first(":memory:")):
         proposal.loses_sqlite = True
         proposal.danger(
             f"found SQLite, but not its file, which each restart DELETES; keep it in {DATA}, with `data: {DATA}`"
         )
-    return bool(lines)
+    return bool(lines or given)
 
 
 def keep(proposal: Proposal, folder: str) -> bool:
@@ -65,6 +73,28 @@ def keep(proposal: Proposal, folder: str) -> bool:
             "or add a `backup` command that writes a consistent copy; see docs/develop/data.md"
         )
     return is_kept
+
+
+def _of_command(code: Code, lines: list[tuple[Line, tuple[int, int]]]) -> tuple[list[str], set[Line]]:
+    """Return the databases that options of the container's command name, and the lines whose paths they replace."""
+    options = {name: value for name, value in code.options.items() if ":memory:" not in value}
+    declared = {
+        line: value
+        for line, span in lines
+        if (value := overrides.of_line(code, line).get(_content(line.text[slice(*span)]), "")) in options.values()
+    }
+    named = [
+        value
+        for name, value in options.items()
+        if _OPTION.fullmatch(name) and written.kind(written.File(f"/app/{_file(value)}")) == "database"
+    ]
+    # The default can be far from its option. Then it has the same name, or is the only file in the code.
+    files = {line: _file(line.text[slice(*span)]) for line, span in lines}
+    same = set(map(_file, named))
+    if named and not declared and len(only := set(files.values())) == 1:
+        same = only
+    replaced = {line for line, file in files.items() if line in declared or file in same}
+    return list(dict.fromkeys([*declared.values(), *named])), replaced
 
 
 def _by_variable(code: Code, proposal: Proposal, name: str, *, is_url: bool) -> None:
