@@ -101,14 +101,6 @@ def unconfigured(view: View) -> list[Notice]:
     return [Notice("backup", "", f"not configured: set {COMPONENT}.destination ({paths.doc('operate/backup.md')})")]
 
 
-def unread(view: View) -> list[Notice]:
-    """Return a notice if nothing reads the destination, unless the operator has decided so."""
-    if not view.cluster.with_role(ROLE) or "read_back" in view.cluster.settings[COMPONENT]:
-        return []
-    step = f"set {COMPONENT}.read_back: true ({paths.doc('operate/backup.md#damage')})"
-    return [Notice("backup", "", f"stored data is never read, so damage can stay unnoticed: {step}")]
-
-
 def _some(gaps: list[str]) -> str:
     return "; ".join(gaps[:_NAMED]) + (f"; and {len(gaps) - _NAMED} more" if len(gaps) > _NAMED else "")
 

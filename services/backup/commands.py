@@ -52,7 +52,8 @@ def read_back(settings: Settings, say: Say) -> dict[str, Any]:
     status.note_round(settings, state)
     say(f"reading share {state.share} of the destination")
     try:
-        checking.check(settings, state.share)
+        with store.lock(settings, places.BASES, shared=True):  # retention waits for this lock, and does not fail
+            checking.check(settings, state.share)
     except BackupError as error:
         status.note_round(settings, replace(state, problem=str(error)))
         raise

@@ -17,7 +17,7 @@ from services.backup.settings import Keep, Settings
 
 _SPARED_SECONDS = 86400  # for the restore that follows a safety backup, and for repeating it
 _WAIT_SECONDS = 2.0  # for somebody who lists the backups
-_BASE_SECONDS = 600.0  # for a base that the archive is storing, which no operator can foresee
+_BASE_SECONDS = 600.0  # for a base of the archive or a read of the destination, which no operator can foresee
 _PERIODS = {"last": "%Y%m%d-%H%M%S", "daily": "%Y%m%d", "weekly": "%G%V", "monthly": "%Y%m"}
 
 

@@ -7,7 +7,9 @@ import itertools
 import json
 import random
 import tempfile
+import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from types import SimpleNamespace
 
@@ -26,7 +28,7 @@ from bootstrap.health import View
 from bootstrap.health.backup import judged
 from bootstrap.state import found_damage
 from bootstrap.topology import config
-from services.backup import commands, schedule, server, status, store, take
+from services.backup import commands, retention, schedule, server, status, store, take
 from services.backup.archive import merging, places, summaries
 from services.backup.archive.blocks import line
 from services.backup.damage import checking, files, record, repair, rounds, salvage
@@ -244,6 +246,28 @@ def test_the_schedule_reads_back_only_if_that_is_set(tmp_path):
 
     asyncio.run(serve())
     assert now(site)["state"] == "ok" and not status.is_read_due(site.settings, time.time())
+
+
+def test_old_backups_are_removed_after_a_read_that_is_in_progress(tmp_path, monkeypatch):
+    first = (site := Site(tmp_path, keep=ONLY_LAST)).take()
+    reads, is_awaited, real = threading.Event(), threading.Event(), checking._check
+
+    def slow(settings, catalogue, share):
+        if share:
+            reads.set()
+            assert is_awaited.wait(60)
+        real(settings, catalogue, share)
+
+    monkeypatch.setattr(checking, "_check", slow)
+    monkeypatch.setattr(retention, "_WAIT_SECONDS", 0)
+    monkeypatch.setattr(store, "time", SimpleNamespace(monotonic=time.monotonic, sleep=lambda _: is_awaited.set()))
+    with ThreadPoolExecutor(1) as pool:
+        reading = pool.submit(commands.read_back, site.settings, print)
+        assert reads.wait(60)
+        site.take()
+        is_awaited.set()
+        assert not reading.result()["damage"]
+    assert status.last_retention(site.settings) == {"removed": [first.name], "retention": ""}
 
 
 def test_an_absent_disk_and_a_changed_password_are_no_damage(tmp_path):

@@ -63,7 +63,6 @@ def test_a_destination_that_no_run_has_applied_is_a_problem(tmp_path: Path) -> N
 
 
 @pytest.mark.parametrize("given", [{}, {"read_back": True}, {"read_back": False}])
-def test_reading_back_is_off_and_suggested_until_the_operator_decides(tmp_path: Path, given: dict[str, bool]) -> None:
+def test_the_destination_is_read_back_unless_the_operator_declines(tmp_path: Path, given: dict[str, bool]) -> None:
     cluster = config.load(with_backup(tmp_path, {"destination": "/mnt/backups", **given}))
-    assert len(backup.unread(View(cluster))) == (not given)
-    assert pillar_of(cluster)["config"].get("read_back", False) == given.get("read_back", False)
+    assert pillar_of(cluster)["config"].get("read_back", False) == given.get("read_back", True)
