@@ -102,8 +102,8 @@ async def _size(console: Console, app: str, source: str, *, is_database: bool) -
     restore = f"or return to the last backup: utopia data restore -a {app} --to ANOTHER"
     if is_database:
         restore = f"or return to the newest saved state: utopia database restore {app} --at latest --to ANOTHER"
-    empty = "or start WITHOUT the data: set `place: {only: {host: ANOTHER}}` in utopia.yaml, run `utopia deploy`"
-    ways = (restore, empty) if console.settings.backup else (f"{empty}, and restore your backup",)
+    empty = f"or give up the data: `utopia remove -a {app}`, then `utopia data remove -a {app} --host {source}`"
+    ways = (restore, empty) if console.settings.backup else (empty,)
     try:
         found = await Hosts(console.settings, app).ask("GET", source, "room", agents.patience())
     except AgentError as error:

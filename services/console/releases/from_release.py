@@ -64,12 +64,10 @@ def wanted(request: Request, facts: Facts, release: Release, former: Spec | None
 def drafted(request: Request, facts: Facts, release: Release, former: Spec, host: str = "") -> Draft:
     """Draft a release from an earlier value. The number of instances stays. `host`: for `data` that has none."""
     count, record = existing(facts).wanted, facts.record
-    spec = facts.placed(workers.counted(former.scaled(count), facts.workers), host)
-    overruled = facts.overrules(spec)
-    # This returns to data that was left behind, unless it was removed. `data move` takes all releases along.
-    if spec.application.data and release.host and not request.only:
-        named, overruled = spec.application.place.only.get("host"), release.overruled
-        spec = replace(spec, host=named if named and named != overruled else release.host)
+    spec = workers.counted(former.scaled(count), facts.workers)
+    spec = _at_data(spec, facts) if spec.application.data and facts.data_host else facts.placed(spec, host)
+    named = spec.application.place.only.get("host", "")
+    overruled = named if spec.host and named != spec.host else facts.overrules(spec)
     scaled = record.scaled if record else None
     if record and live_spec(facts).application.autoscale and MAIN not in record.paused:  # the target may lack it
         scaled = {"instances": count, "by": autoscaled.AUTHOR, "at": time.time()}
@@ -86,6 +84,14 @@ def drafted(request: Request, facts: Facts, release: Release, former: Spec, host
         overruled=overruled,
         copy_of=None if request.only else release.copy_of or release.release,
     )
+
+
+def _at_data(spec: Spec, facts: Facts) -> Spec:
+    """Return the value on the host of the data. The live `place` stays if that host may not match the former one."""
+    app, live = spec.application, live_spec(facts).application
+    if live.data and any(key != "host" and live.place.only.get(key) != value for key, value in app.place.only.items()):
+        app = replace(app, place=live.place)
+    return replace(spec, application=app, host=facts.data_host)
 
 
 def _described(request: Request, release: Release, facts: Facts) -> str:

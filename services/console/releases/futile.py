@@ -1,4 +1,4 @@
-"""Refuse a change whose instances are known not to start. It can still stop, or go to another host.
+"""Refuse a change whose instances are known not to start. It can still stop.
 
 A host that is away causes only a warning. It may be rebooting, and then the change succeeds.
 """

@@ -45,7 +45,7 @@ from services.console.releases import (
 )
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request
-from services.console.rules import checks, data, house, neighbours, ownership, surroundings, trial
+from services.console.rules import checks, data, data_host, house, neighbours, ownership, surroundings, trial
 from services.console.rules.finding import Finding, Proposal, refuse
 from services.console.rules.image import is_of_team
 from utopia.model.definition import trees
@@ -133,7 +133,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     findings += (
         (switch := switches.of(facts, spec)).findings + first.findings + await _taken_names(console, facts, spec)
     )
-    findings += await secret_checks.findings(
+    findings += await data_host.findings(console, facts, spec) + await secret_checks.findings(
         console, spec, request.do, (*request.expected_secrets, *databases.generated(spec))
     )
     if drafted.changed and drafted.definition and not automatic and not any(each.refuses for each in findings):

@@ -61,9 +61,6 @@ def of(facts: Facts, spec: Spec) -> Switch:
     if not (last and (old := server.of(last))):
         return Switch()
     new = server.of(app)
-    if spec.host and facts.data_host not in ("", spec.host):
-        advice = f"`utopia database move {old.id}` would take them along"
-        return _aside(f"all writes on {facts.data_host}", f"{old.id} gets no copy of its data on {spec.host}; {advice}")
     if new is None or new.engine != old.engine or _reading(app, new) != _reading(last, old):
         return _aside("all present writes", f"{old.id} gets another server, or another `data`")
     return (

@@ -60,8 +60,8 @@ def stays_attached(proposal: Proposal) -> Iterator[Finding]:
     old, new = _paths(proposal.before), _paths(proposal.spec)
     if before and not folder:
         text = f"the data of {before} stays on {kept_on or 'its host'}, and the application no longer sees it"
-    elif host and kept_on and host != kept_on:
-        text = f"the data stays behind on {kept_on}: on {host}, {folder} is new or has older data"
+    elif host and kept_on and host != kept_on:  # data_host.py allows this only if no data is left there
+        return
     elif folder and not before and kept_on:
         text = f"{folder} gets the data that an earlier release left on {kept_on}"
     elif left := ", ".join(path for name, path in old.items() if name not in new):

@@ -7,9 +7,11 @@ import json
 import re
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import chdir, contextmanager
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
+import yaml
 from harness.waiting import eventually
 from labs.applications import Application
 from labs.console_lab import HEALTHY, MISSING_IMAGE, AnswerError, ConsoleLab, failing, never_healthy, utopia_yaml
@@ -180,9 +182,10 @@ def test_a_token_sets_no_writes_aside(lab, utopia):
         moved = Server(team="shop", name="guarded", engine="postgres", version="17", memory=256, only=other)
         Path("moved.yaml").write_text(moved.file())
         Path("set/db").mkdir(parents=True)
-        Path("set/db/utopia.yaml").write_text(moved.file())
-        for command in (back, "deploy -f moved.yaml"):
-            assert "needs the right to restore shop/guarded" in utopia(command, Exit.NO_PERMISSION)
+        elsewhere = json.dumps(yaml.safe_load(replace(moved, only={}).file()) | {"data": "/other", "backup": None})
+        Path("set/db/utopia.yaml").write_text(elsewhere)
+        assert "needs the right to restore shop/guarded" in utopia(back, Exit.NO_PERMISSION)
+        assert f"the data of shop/guarded is on {host}" in utopia("deploy -f moved.yaml", Exit.INVALID)
         utopia("exec -a shop/guarded -- database load", Exit.UNREACHABLE)  # as in 0.4.0; these agents run no commands
         utopia("config set VERSION=15 -a shop/guarded", Exit.INVALID)
         utopia("database password --yes", Exit.NO_PERMISSION)
@@ -190,9 +193,10 @@ def test_a_token_sets_no_writes_aside(lab, utopia):
         with chdir("set"):
             assert "needs the right to restore" in utopia("deploy --all", Exit.NO_PERMISSION)
     with chdir("set"):
-        shown = utopia("deploy --all")
-    assert f"Set aside: all writes on {host}." in shown
-    utopia("rollback 2 -a shop/guarded")
+        assert "Set aside: all present writes." in utopia("deploy --all")
+    Path("set/db/utopia.yaml").write_text(moved.file())
+    with chdir("set"):
+        assert "utopia database move shop/guarded --to" in utopia("deploy --all", Exit.INVALID)
     assert [each["host"] for each in lab.marathon("/v2/apps/shop/guarded/tasks")["tasks"]] == [host]
 
 

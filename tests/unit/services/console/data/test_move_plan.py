@@ -98,7 +98,7 @@ def test_a_dead_host_has_a_way_out(planning, served):
     finally:
         file.write_text(before)
     assert (error.status, error.cause) == (Exit.UNREACHABLE, "agent-1: no connection")
-    assert "place: {only: {host: ANOTHER}}" in error.next_steps[1]
+    assert f"utopia data remove -a {APP} --host agent-1" in error.next_steps[1]
 
 
 def test_without_data_nothing_moves(planning, hosts):
@@ -125,8 +125,9 @@ def test_no_later_release_returns_to_the_old_copy(planning, place):
         for number in (3, 1):
             await planning.do("rollback", release=number)
             assert planning.host == "agent-2"
-        await planning.deploy(data="/data", place=ON_FIRST)  # a new wish
-        assert planning.host == "agent-1"
+        await planning.deploy(data="/data")
+        with pytest.raises(ConsoleError, match="`place` names agent-1, but the data of shop/cart is on agent-2"):
+            await planning.deploy(data="/data", place=ON_FIRST)
 
     asyncio.run(scenario())
 

@@ -84,9 +84,9 @@ def test_it_can_be_stopped_but_not_started(console, folder):
     assert "stays down" in refusal(console, Request(do="scale", instances=1)).cause
 
 
-def test_it_can_return_to_data_on_another_host(console, folder):
+def test_a_rollback_does_not_replace_a_lost_folder_by_that_of_another_host(console, folder):
     asyncio.run(history.change(console.store, DB.id, 1, host="agent-2"))
-    assert is_planned(console, STARTS["rollback"])
+    assert "on agent-1 has disappeared" in refusal(console, STARTS["rollback"]).cause
 
 
 def test_a_restart_can_wait_for_a_restore(console, folder):

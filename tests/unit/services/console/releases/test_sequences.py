@@ -2,7 +2,7 @@
 
 import asyncio
 import random
-from dataclasses import fields, is_dataclass
+from dataclasses import fields, is_dataclass, replace
 
 import pytest
 from stand_ins.planning_console import APP, Planning, file
@@ -116,6 +116,12 @@ def test_every_setting_is_varied():
     assert set(unvaried(every)) - apart == {"name", "team", "image", "extra", "patience", "more_data", "databases"}
 
 
+async def leaves_data(platform, settings):
+    known, app = await facts.gather(platform.console, APP), application(settings)
+    named = app.place.only.get("host")
+    return app.data and named and known.data_host not in ("", named) and named != known.record.overruled
+
+
 async def check_plans(platform, settings, keys):
     assert not (await platform.plan("deploy", **request(settings)))["changed"]
     for key in keys:
@@ -126,6 +132,10 @@ async def check_plans(platform, settings, keys):
                 continue
             if key == "data" and platform.live["instances"] > 1:
                 with pytest.raises(ConsoleError, match="instances with `data`"):
+                    await platform.plan("deploy", **request(other))
+                continue
+            if await leaves_data(platform, other):
+                with pytest.raises(ConsoleError, match="but the data of shop/cart is on"):
                     await platform.plan("deploy", **request(other))
                 continue
             plan = await platform.plan("deploy", **request(other))
@@ -174,7 +184,12 @@ async def step(platform, chance, settings, released):
         return None
     if do in ("deploy", "rollback"):
         now = released[plan["release"]] = (await facts.gather(platform.console, APP)).spec.scaled(0)
-        assert now == released.get(asked.get("release"), now)
+        former = released.get(asked.get("release"), now)
+        if now.application.data:  # a rollback stays with the data
+            former = replace(
+                former, host=now.host, application=replace(former.application, place=now.application.place)
+            )
+        assert now == former
     if do == "deploy":
         await check_plans(platform, settings, chance.sample(list(VALUES), 2))
     await check_undo(platform)
@@ -214,8 +229,7 @@ def test_no_sequence_breaks_a_rule(seed):
             if now:
                 assert platform.host
                 assert platform.live["instances"] <= 1
-                if data_on and platform.job.do != "rollback":
-                    assert platform.host == app.place.only.get("host", data_on)
+                assert data_on in ("", platform.host)
                 data_on = platform.host
             attached = now
         assert len(released) > 3

@@ -39,7 +39,6 @@ def live(spec):
         value("17", VERSION="15"),
         value("17", ENGINE="redis"),
         value("7", "redis"),
-        replace(value("17"), host="b"),
         value("17").with_application(replace(value("17").application, data="/other")),
     ],
 )

@@ -24,26 +24,16 @@ def warning(plan):
 
 def test_it_returns_to_its_data_after_a_removal_until_the_data_is_removed():
     platform = Planning()
-    assert run(platform.deploy(**on("agent-3")))["warnings"] == []
-    run(platform.deploy(ROLLED_BACK, **on("agent-2")))
+    run(platform.deploy(ROLLED_BACK, **on("agent-3")))
+    assert run(data_hosts.read(platform.console.store, APP)) == "agent-3"  # it may have written
+    run(platform.deploy(data="/data"))
     run(platform.do("scale", instances=0))
     assert "data: /var/lib/utopia-data/shop/cart stays on agent-3" in lines(run(platform.do("remove")))
     assert "gets the data that an earlier release left on agent-3" in warning(run(platform.deploy(data="/data")))
     assert platform.host == "agent-3"
     run(platform.do("remove"))
-    for host in ("agent-3", "agent-2"):
-        assert run(data_hosts.read(platform.console.store, APP)) == host
-        run(data_hosts.forget(platform.console.store, APP, host))
+    run(data_hosts.forget(platform.console.store, APP, "agent-3"))
     assert run(platform.deploy(data="/data"))["warnings"] == []
-
-
-def test_a_move_warns_and_a_rollback_returns_to_the_data():
-    platform = Planning()
-    run(platform.deploy(data="/data"))
-    first = platform.host
-    assert f"stays behind on {first}" in warning(run(platform.deploy(**on("agent-3"))))
-    assert "stays behind on agent-3" in warning(run(platform.do("rollback")))
-    assert platform.host == first
 
 
 def test_the_host_outlasts_the_records_that_used_it(monkeypatch):
