@@ -48,14 +48,14 @@ async def make(console: Console, facts: Facts, request: Request) -> tuple[Plan, 
     await _check_new(console, facts, request.of)
     if request.base not in (None, facts.base):
         raise plan.stale(facts.app)
-    settings = databases.last_settings(await gather(console, source))
+    settings = databases.last_settings(of_source := await gather(console, source))
     if settings is None or (old := server.of(settings)) is None:
         raise unchanged(f"there is no database {source}", 404, "utopia database list")
     if settings.preview:
         raise unchanged(f"{source} belongs to a preview, which a new database would outlive", 409, "leave out --into")
     file = _file(old, facts.app)
     empty = facts.spec or Spec(application=definition.read(file, facts.app, "")).with_image(settings.image)
-    origin = await saved_states.chosen(console, source, empty.application, request)
+    origin = await saved_states.chosen(console, of_source, empty.application, request)
     wanted = saved_states.patient(_marked(empty.application, asked or origin.name), origin)
     spec = replace(empty, application=wanted).scaled(1)
     offers = await move_target.offers(console, spec, "", request.to)

@@ -36,7 +36,6 @@ from services.console.releases.request import Request
 from services.console.rules import data
 from services.console.rules.finding import Finding, refuse
 from utopia.base.sizes import byte_size
-from utopia.model.databases import server
 
 # An older console takes an unknown step for the end of a rollback. It then reports this, and restores nothing.
 _TOO_OLD = {"cause": "the leading console is too old to restore data", "advice": "try again after the upgrade"}
@@ -75,7 +74,7 @@ async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Ori
     before = draft.live_spec(facts)
     await move_plan.check(console, facts, before, "add `data` to utopia.yaml, and deploy it before the restore")
     origin, offers, images = await asyncio.gather(
-        saved_states.chosen(console, app, before.application, request),
+        saved_states.chosen(console, facts, before.application, request),
         _offers(console, facts, before, request),
         registries.look_up(console.settings, before.images),
     )
@@ -108,9 +107,6 @@ async def _offers(console: Console, facts: Facts, spec: Spec, request: Request) 
     )
     if own.obstacle:
         steps = [f"add --to {host}    restores onto this host instead" for host in others[:3]]
-        if server.of(spec.application) and not (request.at or request.backup):
-            command = f"utopia database restore {facts.app} --at latest"
-            steps = [f"{command} --to {host}    restores its newest saved state there" for host in others[:3]]
         raise unchanged(
             f"{source}, the host of {facts.app}, cannot take the restored data",
             503,

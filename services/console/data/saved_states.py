@@ -5,12 +5,14 @@ from __future__ import annotations
 import time
 from dataclasses import replace
 
-from services.console.data import backups, exposure, restore_origin
+from services.console.data import backups, exposure, move_target, restore_origin
 from services.console.data.restore_origin import Origin
+from services.console.data.transfer import Hosts
 from services.console.errors import ConsoleError, unchanged
 from services.console.phrases import duration
 from services.console.platform.context import Console
 from services.console.records.documents import Json
+from services.console.records.facts import Facts
 from services.console.releases import database_images
 from services.console.releases.request import Request
 from utopia.model.databases import server, tags, times
@@ -19,6 +21,7 @@ from utopia.model.definition import Application
 
 _BYTES_A_SECOND = 1 << 20  # that even a slow host recovers
 _LONGEST_START = 86400
+_NEWEST = "newest-"  # starts the name that the backup service gives to the end of an archive
 
 
 def is_folder(name: str) -> bool:
@@ -26,9 +29,9 @@ def is_folder(name: str) -> bool:
     return name == restore_origin.LEFT or restore_origin.is_former(name)
 
 
-async def chosen(console: Console, app: str, reader: Application, request: Request) -> Origin:
-    """Return the data of TEAM/NAME on which `reader` will start. Raise ConsoleError."""
-    database = server.of(reader)
+async def chosen(console: Console, source: Facts, reader: Application, request: Request) -> Origin:
+    """Return the data of `source` on which `reader` will start. Raise ConsoleError."""
+    app, database = source.app, server.of(reader)
     if request.at and not database:
         raise unchanged(f"{app} is no database, so it has only backups", 409, f"utopia data backups -a {app}")
     if request.of and request.backup == restore_origin.LEFT:
@@ -36,6 +39,8 @@ async def chosen(console: Console, app: str, reader: Application, request: Reque
     if not database or is_folder(request.backup):
         return await restore_origin.find(console, app, request.backup, request.to)
     database = replace(database, name=app.partition("/")[2])
+    if await _means_latest(console, source, request):
+        request = replace(request, at=times.LATEST, backup="")
     archive = await backups.archive(console.settings, app) if request.at else None
     if request.at and (archive is not None or request.at != times.LATEST):
         found = [await _state(console, database, archive, request.at)]
@@ -65,6 +70,17 @@ def patient(app: Application, origin: Origin) -> Application:
     if server.of(app) and app.health and seconds > app.health.start:
         return replace(app, health=replace(app.health, start=seconds))
     return app
+
+
+async def _means_latest(console: Console, source: Facts, request: Request) -> bool:
+    """Return whether a request without a choice gets the newest saved state: only after a loss.
+
+    If the folder is intact, that state has the very change that the restore is to take back.
+    """
+    if request.at or request.backup or not source.data_host:
+        return request.backup.startswith(_NEWEST)  # a client repeats the name in its plan
+    own = await move_target.offer(Hosts(console.settings, source.app), source.data_host, replaces=True)
+    return own.is_lost or not own.has_data
 
 
 async def _newer(console: Console, app: str, than: float) -> list[str]:

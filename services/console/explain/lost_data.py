@@ -71,20 +71,16 @@ def problem(on: str) -> Problem:
 
 def explained(app: App, on: str, others: Sequence[Problem] = (), *, has_backups: bool = True) -> list[Problem]:
     """Return the loss, and the other problems that it leaves unexplained. No rollback brings data back."""
-    if not (engine := folders.engine_of(app)):
+    if not folders.engine_of(app):
         return [problem(on), *others]
     name = app.id[1:]
     runs = any(each.running for each in app.instances)
     effect = "The server still runs, but no backup saves its writes" if runs else "The database stays down"
-    latest = [f"utopia database restore {name} --at latest    returns to the last archived write, if it has an archive"]
-    restores = [
-        *(latest if engine == "postgres" else ()),
-        f"utopia database restore {name}    returns to the newest backup from before the loss",
-    ]
+    restore = f"utopia database restore {name}    returns to the newest saved state"
     then = f"then run `utopia restart -a {name}`" if runs else "the database then starts by itself"
     steps = [
         f"if a disk is not mounted, ask an operator to mount it; {then}",
-        *(restores if has_backups else ()),
+        *([restore] if has_backups else ()),
         f"utopia database accept {name}    gives up the lost data",
     ]
     return [Problem(f"The data folder of {name} on {on} has disappeared or was emptied. {effect}.", next=steps)]

@@ -175,7 +175,7 @@ def test_lost_data_keeps_the_database_down_until_a_restore(env, app, ledgers, en
     assert "rollback" not in why(app, "lost", database)
     assert "backup" not in app.document(f"database backup {database}", status=None)
     assert env.on(host, f"docker ps -q --filter volume={folder}") == ""
-    app.utopia(f"database restore {database} --at latest --yes")
+    app.utopia(f"database restore {database} --yes")
     assert not ledgers[engine].missing()
 
 
@@ -191,7 +191,7 @@ def test_a_lost_host_costs_three_minutes_at_most(env, app, ledgers):
         docker("kill", lab.container(NAME, "agent-2"))
         loss = time.time()
     app.utopia("database restore POSTGRES --yes", status=Exit.UNREACHABLE)
-    app.utopia("database restore POSTGRES --at latest --to agent-1 --yes")
+    app.utopia("database restore POSTGRES --to agent-1 --yes")
     assert saved <= ledger.rows()
     assert ledger.write_off(loss) < MOST_LOST
 

@@ -7,8 +7,10 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
 import signal
 import time
+from contextlib import contextmanager, nullcontext
 from functools import partial
 from pathlib import Path
 
@@ -104,6 +106,20 @@ def redis(lab, utopia, app):
 
 def interrupt(*_, **__):
     raise KeyboardInterrupt
+
+
+@contextmanager
+def dead(lab, host):
+    file = Path(lab.platform.settings.agents.file)
+    before = file.read_text()
+    file.write_text(json.dumps({**json.loads(before), host: f"https://{HOST}:{free_port()}"}))
+    (agent,) = (each.id for each in lab.mesos.agents.values() if each.hostname == host)
+    lab.do(lambda: lab.mesos.lose_agent(agent))
+    try:
+        yield
+    finally:
+        file.write_text(before)
+        lab.do(lambda: lab.mesos.return_agent(agent))
 
 
 def undo_of(shown):
@@ -224,6 +240,33 @@ def test_latest_names_a_later_backup_that_cannot_be_read(lab, redis):
     assert f"a newer state may be in {damaged}, which cannot be read" in redis.restore("--at latest --plan")
 
 
+@pytest.mark.parametrize("into", [False, True])
+@pytest.mark.parametrize("loss", ["none", "deleted", "emptied", "host"])
+def test_only_a_loss_gets_the_archive_without_an_option(lab, utopia, loss, into):
+    app = f"shop/{loss}-{int(into)}"
+    live, now, settings = Database(lab, utopia, app), int(time.time()), lab.platform.settings
+    lab.mesos.behaviour = HEALTHY
+    live.deploy("postgres", "15")
+    home, other = sorted(HOSTS, key=live.host.__ne__)
+    backup = take.application(settings, archived_database.source(app, "postgres:15", home, now - 100), print).name
+    archived_database.store_wal(settings, app, now - 100, now + 900)
+    (folder := lab.hosts[home].store(app) / "15_20260101-000000").mkdir()
+    (folder / "PG_VERSION").write_text("15")
+    assert f"backup {backup}" in live.restore("--plan")  # by now, the host has seen the data
+
+    if loss in ("deleted", "emptied"):
+        shutil.rmtree(folder.parent)
+    if loss == "emptied":
+        folder.parent.mkdir()
+    restored = Database(lab, utopia, f"{app}-new") if into else live
+    words = f"--into {restored.app}" * into + f" --to {other}" * (loss in ("none", "host"))
+    with dead(lab, home) if loss == "host" else nullcontext():
+        assert f"backup {backup}" in live.restore(f"{words} --backup {backup} --plan")
+        shown = live.restore(f"{words} --yes")
+    assert (f"backup {backup}" if loss == "none" else f"the state of {times.text(now + 900)}") in shown
+    assert (restored.file.parent / "recovery/plan.json").exists() == (loss != "none")
+
+
 def test_postgres_returns_to_a_second(lab, utopia, app):
     def at(seconds):
         return f"--at {times.word(now + seconds)}"
@@ -253,17 +296,9 @@ def test_postgres_returns_to_a_second(lab, utopia, app):
     utopia(undo_of(shown))
     assert live.file.read_text() == "x"
 
-    file, dead = Path(settings.agents.file), live.host
-    before = file.read_text()
-    file.write_text(json.dumps({**json.loads(before), dead: f"https://{HOST}:{free_port()}"}))
-    (agent,) = (each.id for each in lab.mesos.agents.values() if each.hostname == dead)
-    lab.do(lambda: lab.mesos.lose_agent(agent))
-    try:
+    with dead(lab, home := live.host):
         why = partial(lab.client().ask, "GET", f"/v1/apps/{app}/why")
         eventually(lambda: f"restore {app} --at latest --to HOST" in str(why()), 30, why)
-        advice = re.search(r"--at latest --to \S+", live.restore("--yes", Exit.UNREACHABLE))[0]
+        advice = re.search(r"add (--to \S+)", live.restore("--yes", Exit.UNREACHABLE))[1]
         assert f"the state of {times.text(now + 900)}" in live.restore(f"{advice} --yes")
-        assert (live.host != dead, target(live)) == (True, None)
-    finally:
-        file.write_text(before)
-        lab.do(lambda: lab.mesos.return_agent(agent))
+        assert (live.host != home, target(live)) == (True, None)

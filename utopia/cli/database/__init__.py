@@ -52,7 +52,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     for name in ("restore", "accept", "import", "upgrade", "password", "move", "remove"):
         of[name].add_argument("--yes", action="store_true", help="do not ask")
     of["connect"].set_defaults(command=())
-    of["restore"].add_argument("--backup", default="", metavar="BACKUP", help="default: the newest")
+    text = "default: the newest; after the loss of the folder or host, the newest saved state"
+    of["restore"].add_argument("--backup", default="", metavar="BACKUP", help=text)
     text = "latest: the newest saved state; for PostgreSQL also a time, such as '2026-01-31 14:05:09+01'"
     of["restore"].add_argument("--at", default="", metavar="TIME", help=text)
     of["restore"].add_argument("--into", default="", metavar="NEW", help="create this database, and change no other")

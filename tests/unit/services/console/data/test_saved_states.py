@@ -7,9 +7,13 @@ import pytest
 from stand_ins.planning_console import Planning
 
 from services.backup.archive import expiry
+from services.backup.repository import states
 from services.console.data import backups, exposure, restore_origin, saved_states
+from services.console.data.agents import AgentError
+from services.console.data.transfer import Hosts
 from services.console.errors import ConsoleError, unchanged
 from services.console.platform import image_programs
+from services.console.releases import database_images
 from services.console.releases.request import Request
 from services.console.settings import Endpoints
 from utopia.model import definition
@@ -35,8 +39,28 @@ def console(monkeypatch):
     return Planning(backup=Endpoints(("https://127.0.0.1",))).console
 
 
-def chosen(console, at=""):
-    return asyncio.run(saved_states.chosen(console, DATABASE.id, DATABASE, Request(do="restore", at=at)))
+def chosen(console, at="", backup="", host=""):
+    source = SimpleNamespace(app=DATABASE.id, data_host=host)
+    return asyncio.run(saved_states.chosen(console, source, DATABASE, Request(do="restore", at=at, backup=backup)))
+
+
+@pytest.mark.parametrize(
+    ("room", "is_lost"),
+    [
+        ({"exists": True, "free": 1}, False),
+        ({"exists": True, "free": 1, "lost": True}, True),
+        ({"exists": False, "free": 1}, True),
+        (AgentError("agent-1: no connection"), True),
+    ],
+)
+def test_only_a_loss_gets_the_end_of_the_archive_without_an_option(console, monkeypatch, room, is_lost):
+    end = {**BACKUP, "name": f"{states.NEWEST}-20260102-000000", "kind": "archive"}
+    monkeypatch.setattr(backups, "archive", answering({"backup": end, "periods": []}))
+    monkeypatch.setattr(database_images, "is_outdated", answering(False))
+    monkeypatch.setattr(Hosts, "ask", answering(room))
+    assert chosen(console, host="agent-1").name == (end if is_lost else BACKUP)["name"]
+    for planned in (end["name"], BACKUP["name"]):
+        assert chosen(console, backup=planned, host="agent-1").name == planned
 
 
 @pytest.mark.parametrize(("archive", "cause"), [(None, "too old to archive"), (AWAY, "no answer")])
