@@ -17,9 +17,9 @@ from services.backup.repository.states import State
 
 @dataclass(frozen=True, slots=True)
 class Saved:
-    """`own`: in the backup, unless it was created later. `newer`: what `--newest` loads. `last`: of any version.
+    """`own`: in the backup, unless it was created later. `newer`: the newest that its release can open.
 
-    `unreadable`: the backups that may have a still newer state.
+    `last`: of any version. `unreadable`: the backups that may have a still newer state.
     """
 
     app: str
@@ -56,8 +56,13 @@ def saved(catalogue: Catalogue, chosen: Manifest) -> list[Saved]:
     ]
 
 
+def own_time(chosen: Manifest) -> str:
+    """Return the way to a restore that needs no newer state."""
+    return f"name the backup, without --newest, so that databases return to its time: bootstrap restore {chosen.name}"
+
+
 def verify(catalogue: Catalogue, chosen: Manifest, say: Callable[[str], None]) -> None:
-    """Read what `--newest` loads beyond the backup, and compare its checksums. Raise BackupError."""
+    """Read the states that are newer than the backup, and compare its checksums. Raise BackupError."""
     batches = Batches(catalogue, chosen.lineage)
     for app, state in states.newest(catalogue, chosen, batches).items():
         say(f"checking the newest state of {app}")
@@ -66,5 +71,5 @@ def verify(catalogue: Catalogue, chosen: Manifest, say: Callable[[str], None]) -
                 catalogue.verify(replace(chosen, name=state.base.backup, streams=(state.base,)), say)
             deque(batches.entries(state.batches), maxlen=0)
         except DamagedError as error:
-            step = "leave out --newest; afterwards, `utopia database restore --at TIME` loads each database"
+            step = f"{own_time(chosen)}; afterwards, `utopia database restore --at TIME` loads each database"
             raise DamagedError(f"the newest state of {app} cannot be restored: {error}", step) from error

@@ -35,9 +35,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--part", choices=["topology", "state", "admin", *_BY_ADMIN], help="only this; the rest of the platform stays"
     )
-    parser.add_argument(
-        "--newest", action="store_true", help="give each database its newest saved state, not that of the backup"
-    )
+    text = "with NAME: give each database its newest saved state, as a restore without NAME does"
+    parser.add_argument("--newest", action="store_true", help=text)
     operation.add_arguments(parser)
     place = parser.add_argument_group("the destination, if the topology or the state folder is lost")
     place.add_argument("--from", dest="source", metavar="DESTINATION", help="a folder, sftp:... or s3:...")

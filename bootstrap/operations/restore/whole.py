@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from bootstrap.backups.databases import Saved
+from bootstrap.backups.databases import Saved, own_time
 from bootstrap.backups.source import Contents
 from bootstrap.base.errors import BackupError
 from bootstrap.base.events import amount, brief
@@ -35,10 +35,11 @@ class Whole(Proposal):
         self.cluster, self.backup = request.cluster(contents, contents.release_anew), contents.manifest.name
         self.action = "continues the restore of the whole platform" if begun else "restores the whole platform"
         is_loaded = begun is not None and "load-data" in begun.done
-        newest = begun.newest if begun and is_loaded else request.args.newest
+        self._newest = newest = begun.newest if begun and is_loaded else _wants_newest(request, begun)
         if request.args.newest and not newest:
             request.report.warning("--newest has no effect, because an earlier attempt has loaded the data")
-        databases = {each.app: each for each in _saved(request, contents, needed=newest and not is_loaded)}
+        self._reads_archive = newest and not is_loaded
+        databases = {each.app: each for each in _saved(request, contents, needed=self._reads_archive)}
         self.effects = _effects(request, contents, self.cluster, begun.done if begun else (), databases)
         agents = {node.name for node in self.cluster.with_role(AGENT)}
         hosts = request.source.data_hosts(contents.manifest)
@@ -68,15 +69,22 @@ class Whole(Proposal):
     def run(self) -> Outcome:
         """Verify the backup, write a missing topology, and run the phases."""
         request, contents, report = self._request, self._contents, self._request.report
-        request.source.verify(contents.manifest, self._parts, newest=request.args.newest)
+        request.source.verify(contents.manifest, self._parts, newest=self._reads_archive)
         written = request.written(contents, contents.release_anew)
         self.cluster = new_hosts.record(written, report, anew=contents.release_anew)
         context = Restoration(plan.make(self.cluster), report.progress, contents, request.given(self.cluster))
-        context.newest = request.args.newest
+        context.newest = self._newest
         outcome = run_operation(context, self.phases(), report)
         if unfinished_restore.read(request.env):
             self.failed = "not restored yet; the same command continues"
         return outcome
+
+
+def _wants_newest(request: Request, begun: unfinished_restore.Record | None) -> bool:
+    """Return whether databases get their newest state. Without a name, an unfinished restore keeps its choice."""
+    if request.args.newest or request.name:
+        return request.args.newest
+    return begun.newest if begun and "state" in begun.done else True  # that phase records the choice
 
 
 def _saved(request: Request, contents: Contents, *, needed: bool) -> list[Saved]:
@@ -85,7 +93,7 @@ def _saved(request: Request, contents: Contents, *, needed: bool) -> list[Saved]
         return request.source.databases(contents.manifest)
     except BackupError as error:
         if needed:
-            error.next_step = "repair the destination; or leave out --newest, so that no archive is read"
+            error.next_step = f"repair the destination; or {own_time(contents.manifest)}"
             raise
         request.report.warning(f"databases may have newer states than this backup: {error.what}")
         return []

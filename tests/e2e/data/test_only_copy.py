@@ -207,7 +207,7 @@ def test_so_does_the_loss_of_all_hosts(env, app, ledgers):
         docker("kill", *(lab.container(NAME, each) for each in ("admin-1", "agent-1", "control-1")))
         loss = time.time()
     env.run("destroy", "--state").expect()
-    done = restore_lab.restore(env, "--newest").expect()
+    done = restore_lab.restore(env).expect()
     assert POSTGRES in done.out + done.err
     lab.say(f"lost the rows of {(lost := ledger.write_off(loss)):.0f} s")
     assert lost < MOST_LOST

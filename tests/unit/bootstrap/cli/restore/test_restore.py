@@ -11,13 +11,15 @@ from labs.backup_site import quick_repository
 from samples import archived_database
 
 from bootstrap import cli
+from bootstrap.backups.source import Source as Reader
 from bootstrap.base import engine, paths, terminal
-from bootstrap.base.errors import ExitStatus
+from bootstrap.base.errors import BackupError, ExitStatus
 from bootstrap.base.report import Report
 from bootstrap.cli.restore import platform
+from bootstrap.operations.restore import whole as restore_whole
 from bootstrap.phases import PhaseResult
 from bootstrap.phases.execute import Outcome, PhaseOutcome
-from bootstrap.state import shared_files
+from bootstrap.state import shared_files, unfinished_restore
 from bootstrap.state.shared_files import Snapshot
 from bootstrap.topology import release_record
 from services.backup import parts, take
@@ -141,7 +143,9 @@ def test_the_plan_names_the_state_of_each_database_and_the_way_to_a_newer_one(la
     archived_database.store_wal(settings, "shop/orders", now, now + 100)
     archived_database.store_wal(settings, "shop/young", now + 50, now + 100)
     laptop.capsys.readouterr()
-    plain, newest = (laptop.restore("--plan", *more)["effects"] for more in ((), ("--newest",)))
+    plain, newest = (laptop.restore("--plan", *more)["effects"] for more in ((whole,), ()))
+    for more in (("latest",), ("--newest",), (whole, "--newest")):
+        assert laptop.restore("--plan", *more)["effects"] == newest
 
     end, at = times.text(now + 100), f"--at {times.word(now + 100)} -e live"
     assert f"from backup {whole}; --newest gives it that of {end}" in about("orders", plain)
@@ -157,15 +161,46 @@ def test_the_plan_names_the_state_of_each_database_and_the_way_to_a_newer_one(la
 
     archived_database.store_unreadable(settings, "shop/orders", now + 90)  # the archive reaches further
     damaged = archived_database.store_unreadable(settings, "shop/idle", now + 95)
-    [doubt] = [each for each in laptop.restore("--plan", "--newest")["effects"] if "cannot be read" in each]
+    [doubt] = [each for each in laptop.restore("--plan")["effects"] if "cannot be read" in each]
     assert doubt.startswith(f"database shop/idle may have a newer state in {damaged},")
 
     batch = batches.Batch("shop/orders", now * 1000, 3, 3, now + 200, "tail")
     with (tmp_path / "wal").open("w+b") as file:
         file.write(b"no WAL")
         batches.store(Restic(settings.access), settings.lineage, batch, file)
-    assert "leave out --newest" in laptop.restore("--newest", "--yes", "live", status=ExitStatus.BACKUP)["next"]
+    assert f"restore --env live {whole}" in laptop.restore("--yes", "live", status=ExitStatus.BACKUP)["next"]
     assert laptop.files() == [laptop.topology]
+
+
+@pytest.mark.parametrize(
+    ("done", "before", "words", "newest"),
+    [
+        (None, False, "", True),
+        (None, False, "NAME", False),
+        (None, False, "NAME --newest", True),
+        ((), False, "", True),
+        (("state",), False, "", False),
+        (("state",), True, "", True),
+        (("state",), True, "NAME", False),
+        (("state",), False, "--newest", True),
+        (("state", "load-data"), False, "--newest", False),
+        (("state", "load-data"), True, "NAME", True),
+    ],
+)
+def test_which_states_are_verified_and_loaded(laptop, saved, monkeypatch, done, before, words, newest):
+    def stop(context, *_):
+        seen.append(context.newest)
+        raise BackupError("the test ends here")
+
+    seen, name = [], saved[1].name
+    if done is not None:
+        unfinished_restore.keep("live", unfinished_restore.Record(name, "mark", done, before))
+    monkeypatch.setattr(restore_whole.Whole, "check", lambda _: None)
+    monkeypatch.setattr(restore_whole.new_hosts, "record", lambda cluster, *_, **__: cluster)
+    monkeypatch.setattr(restore_whole, "run_operation", stop)
+    monkeypatch.setattr(Reader, "verify", lambda *_, newest: seen.append(newest))
+    laptop.restore(*words.replace("NAME", name).split(), "--yes", "live", status=ExitStatus.BACKUP)
+    assert seen == [newest and "load-data" not in (done or ()), newest]
 
 
 def test_a_wrong_password_changes_nothing(laptop, tmp_path):
