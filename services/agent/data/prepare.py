@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO
 
+from services.agent.data import pipes
 from services.agent.data.folders import Folder
 from services.agent.exec import docker
 from services.agent.exec.request import RefusedError, Request
@@ -100,10 +101,18 @@ def _wanted(docker_socket: str, folder: Folder) -> _Wanted:
                 given = json.loads(variables[VARIABLE])
                 args, timeout = [str(word) for word in given["args"]], min(int(given["timeout"]), MOST_SECONDS)
                 if args:
-                    return _Wanted(task, args, timeout, str(given["folder"]))
+                    return _Wanted(task, _checked(args), timeout, str(given["folder"]))
             except (ValueError, LookupError, TypeError, OverflowError, RecursionError) as error:
                 raise OSError(f"the variable {VARIABLE} is invalid: {error!r}") from error
     raise OSError("no instance with this command is running")
+
+
+def _checked(args: list[str]) -> list[str]:
+    try:
+        return pipes.checked(args)
+    except ValueError as error:
+        step = "correct `backup` in utopia.yaml, or move the command into a script"
+        raise OSError(f"its pipes cannot be checked ({error}); {step}") from error
 
 
 def _watch(command: docker.Command, wanted: _Wanted, output: bytearray) -> Generator[bytes, None, Json]:
