@@ -1,7 +1,8 @@
 """Read a `data` folder while its application writes to it, as a stream of data/stream.py.
 
 Files may vanish, grow or shrink meanwhile, and the stream stays valid. Its last line is
-{"end": true, "entries", "changed", "checksum"}. `changed` counts the entries that changed while they were read.
+{"end": true, "entries", "changed", "torn", "checksum"}. `changed` counts the entries that changed while they were read.
+`torn` names the first files of databases that this may have damaged (data/database_files.py).
 
 A backup stores equal bytes once. So the stream has nothing that differs between two readings of the same files: names
 are sorted, and there are no inodes or times of access. A file without holes is one part, because a line after each
@@ -17,15 +18,19 @@ import json
 import os
 import stat
 from collections import deque
-from collections.abc import Generator, Iterator, Sequence
+from collections.abc import Collection, Generator, Iterator, Sequence
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 
+from services.agent.data import database_files
+from services.agent.data.database_files import Held, Server
 from services.agent.data.stream import line
 from services.agent.data.tree import BLOCK, DEEPEST, FOLDER, Entry, opened, shown
 from services.agent.values import Json
 
 NAMES_AT_ONCE = 50_000  # of a folder, in memory
+_TORN_NAMED = 3
 _FILE = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_NOCTTY | os.O_NOATIME
 _REPLACED = (errno.ENOENT, errno.ENOTDIR, errno.ELOOP, errno.ENXIO, errno.EINVAL)  # gone, or of another type now
 
@@ -66,32 +71,59 @@ class _Reading:
     def __init__(self) -> None:
         self._sum = _Sum()
         self._entries = self._changed = 0
+        self._torn: list[str] = []
         self._shared: dict[tuple[int, int, int], int] = {}  # the number of each file with hard links
 
     def summary(self) -> Json:
-        return {"entries": self._entries, "changed": self._changed, "checksum": self._sum.result()}
+        return {"entries": self._entries, "changed": self._changed, "torn": self._torn, "checksum": self._sum.result()}
 
     def announce(self, entry: Entry, shared: int | None = None) -> bytes:
         """Return the line of an entry. The checksum lacks `shared`: the other names may be outside the stream."""
         facts = self._counted(entry, entry.facts())
         return line({**facts, "read": entry.status.st_mtime_ns, "shared": shared})
 
-    def content(self, path: tuple[str, ...], folder: int) -> Iterator[bytes]:
+    def content(self, path: tuple[str, ...], folder: int, server: Server | None = None) -> Iterator[bytes]:
         if len(path) > DEEPEST:
             raise OSError(f"{shown(path[:3])} has more than {DEEPEST} levels of folders")
-        for name in _names(folder):
-            with ExitStack() as stack:
-                try:
-                    entry = _open((*path, name), folder, stack)
-                except OSError as error:
-                    if error.errno not in _REPLACED:
-                        raise
-                    self._changed += 1
-                    continue
-                if entry is not None:
-                    yield from self._entry(entry)
+        server = server or database_files.server(path, folder)
+        held: dict[str, Held | None] = {}  # the files of a database that wait for their turn
+        try:
+            for name in _merged(_names(folder), held):
+                if name not in held:
+                    yield from self._listed((*path, name), folder, server, held)
+                if file := held.pop(name, None):
+                    with file.stack:
+                        yield from self._entry(file.entry, None, file.copy)
+                        self._note(file.entry.path, is_torn=file.is_torn())
+        finally:
+            for file in filter(None, held.values()):
+                file.stack.close()
 
-    def _entry(self, entry: Entry) -> Iterator[bytes]:
+    def _listed(
+        self, path: tuple[str, ...], folder: int, server: Server | None, held: dict[str, Held | None]
+    ) -> Iterator[bytes]:
+        """Yield an entry, or add it to `held` if it is a database."""
+        with ExitStack() as stack:
+            try:
+                entry = _open(path, folder, stack)
+            except OSError as error:
+                if error.errno not in _REPLACED:
+                    raise
+                self._changed += 1
+                self._note(path, is_torn=bool(server and server.has(path)))
+                return
+            if entry is not None and not (server and server.has(path)) and database_files.is_single(entry):
+                held |= database_files.hold(path, partial(_open_if_there, folder))
+            elif entry is not None:
+                yield from self._entry(entry, server)
+                if server and entry.handle is not None and stat.S_ISREG(entry.status.st_mode):
+                    self._note(path, is_torn=server.is_torn(entry, os.fstat(entry.handle)))
+
+    def _note(self, path: tuple[str, ...], *, is_torn: bool) -> None:
+        if is_torn and len(self._torn) < _TORN_NAMED:
+            self._torn.append(shown(path))
+
+    def _entry(self, entry: Entry, server: Server | None, copy: int | None = None) -> Iterator[bytes]:
         status, shared = entry.status, None
         if entry.is_shared:
             same = (status.st_ino, status.st_mtime_ns, status.st_size)  # a new file can get the inode of a deleted one
@@ -101,18 +133,18 @@ class _Reading:
             shared = self._shared[same] = int.from_bytes(hashlib.sha256(ascii(entry.path).encode()).digest()[:12])
         yield self.announce(entry, shared)
         if entry.handle is not None and stat.S_ISDIR(status.st_mode):
-            yield from self.content(entry.path, entry.handle)
+            yield from self.content(entry.path, entry.handle, server)
         elif entry.handle is not None:
-            yield from self._file(entry.handle, status)
+            yield from self._file(entry.handle, status, entry.handle if copy is None else copy)
 
-    def _file(self, handle: int, status: os.stat_result) -> Iterator[bytes]:
+    def _file(self, handle: int, status: os.stat_result, source: int) -> Iterator[bytes]:
         """Yield as many bytes as were announced: none that came later, and zeros for those that are gone."""
-        for at, end in _extents(handle, status.st_size):
+        for at, end in _extents(source, status.st_size):
             yield line({"at": at, "bytes": end - at})
             position = at
             while position < end:
                 length = min(BLOCK - position % BLOCK, end - position)
-                content = os.pread(handle, length, position) or bytes(length)
+                content = os.pread(source, length, position) or bytes(length)
                 self._sum.add_content(position, content)
                 yield content
                 position += len(content)
@@ -166,6 +198,25 @@ def _names(folder: int) -> Iterator[str]:
         if len(names) < NAMES_AT_ONCE:
             return
         last = names[-1]
+
+
+def _merged(names: Iterator[str], more: Collection[str]) -> Iterator[str]:
+    """Yield both in order. The caller adds later names to `more`, and removes each one that it gets."""
+    for name in names:
+        while (first := min(more, default=name)) < name:
+            yield first
+        yield name
+    while more:
+        yield min(more)
+
+
+def _open_if_there(folder: int, path: tuple[str, ...], stack: ExitStack) -> Entry | None:
+    try:
+        return _open(path, folder, stack)
+    except OSError as error:
+        if error.errno not in (*_REPLACED, errno.ENAMETOOLONG):
+            raise
+        return None
 
 
 def _open(path: tuple[str, ...], folder: int, stack: ExitStack) -> Entry | None:

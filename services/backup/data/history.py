@@ -116,7 +116,7 @@ def _of_stream(backup: Manifest, stream: Stream, judge: _Judge) -> Json:
         "bytes": stream.bytes,
         "sha256": stream.sha256,
         **{key: stream.facts[key] for key in ("host", "command", "changed")},
-        **{key: stream.facts[key] for key in ("paths", "database") if key in stream.facts},
+        **{key: stream.facts[key] for key in ("paths", "database", "torn") if key in stream.facts},
         **_OF_DAMAGE.get(judge([stream.snapshot]), {}),
     }
 

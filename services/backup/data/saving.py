@@ -15,6 +15,10 @@ from utopia.client.screen import harmless
 PART = "data"
 OUTPUT_LINES = 20
 _TAIL = 1 << 14  # bytes, more than the last line of a stream has
+_TORN = (
+    "a database wrote to {files} during the backup, so the copy may not open. Add a `backup` command that writes a "
+    "consistent copy to utopia.yaml, deploy, and run `utopia data backup -a {app}`"
+)
 
 
 def source(agents: Agents, outcome: Outcome) -> Source | Missing:
@@ -41,7 +45,9 @@ def _blocks(agents: Agents, outcome: Outcome, facts: Json) -> Iterator[bytes]:
         raise AgentError(app.host, "files in `backup.folder` changed after the backup command had ended")
     if end["changed"] and app.has_command and not outcome.prepared:
         raise AgentError(app.host, "the application was started while its files were read without the backup command")
-    facts.update({key: end[key] for key in ("entries", "changed", "checksum")})
+    if end.get("torn") and not outcome.prepared:  # a command has written a copy that restores
+        raise AgentError(app.host, _TORN.format(files=harmless.plain(", ".join(end["torn"])), app=app.id))
+    facts.update({key: end[key] for key in ("entries", "changed", "torn", "checksum") if key in end})
     if app.database and "archive" in end:
         facts["archive"] = end["archive"]
 

@@ -2,6 +2,7 @@
 
 Facts of a stream: `host`, `command` (the backup command has run), `folder` (the subfolder that stands for the whole),
 `entries`, `changed` (entries that changed while they were read) and `checksum`. A gap has `host` and `output`.
+`torn` names database files beside a command's copy that may not open. Agents up to 0.6.0 did not check that.
 Our databases add `database` (ENGINE:VERSION), and a base for WAL has `archive`.
 """
 

@@ -69,7 +69,9 @@ def of_backup(app: str, name: str, found: list[Json]) -> Origin:
     warnings = []
     if not name and (failed := found.index(chosen)):
         warnings.append(f"{count(failed, 'newer backup')} failed; see `utopia data backups`")
-    if chosen.get("changed") and not chosen.get("command"):
+    if torn := ", ".join(chosen.get("torn", ())):
+        warnings.append(f"a database wrote to {torn} during this backup: load the copy of the `backup` command instead")
+    elif "torn" not in chosen and chosen.get("changed") and not chosen.get("command"):  # no agent has checked them
         files = count(chosen["changed"], "file")
         warnings.append(f"{files} changed during this backup, and no `backup` command ran: a database may be damaged")
     text = f"backup {chosen['name']}, {duration(max(0.0, time.time() - chosen['at']))} old"

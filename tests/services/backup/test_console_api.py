@@ -8,7 +8,7 @@ import json
 import random
 import shutil
 import threading
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, nullcontext
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -18,8 +18,10 @@ from harness.waiting import eventually
 from labs import backup_data
 from labs.backup_site import ONLY_LAST, Site
 
+from services.agent.data import database_files, live, prepare
 from services.backup import console_api, server, take
 from services.backup.data import history
+from services.backup.repository.errors import PartError
 from services.common import http_server
 from services.console.data import backups
 from services.console.data.agents import AgentError
@@ -165,3 +167,31 @@ def test_a_dump_whose_content_has_moved_adds_little(platform):
         added.append(take.platform(platform.settings, print).of("data")[0].added)
     assert added[0] > 60 * MIB
     assert added[1] < 25 * MIB  # restic's chunks have up to 8 MiB, and those at both ends differ
+
+
+@pytest.mark.parametrize(
+    ("name", "has_command", "is_gap"), [("app.db", False, True), ("app.db", True, False), ("app.log", False, False)]
+)
+def test_a_torn_database_is_a_gap_and_pushes_out_no_backup(platform, monkeypatch, name, has_command, is_gap):
+    def disturbed(*given):
+        for part in real(*given):
+            yield part
+            with (folder / name).open("ab") as file:
+                file.write(b"more")
+
+    platform.define("shop/db", more="backup: dump" * has_command)
+    folder, real, settings = platform.agents["one"].store("shop/db"), live.pack, platform.settings
+    (folder / name).write_text("rows")
+    monkeypatch.setattr(prepare, "run", lambda *_: (each for each in [b'{"folder": ""}']))
+    monkeypatch.setattr(prepare, "prepared", lambda *_: nullcontext())
+    good = take.platform(settings, print)
+    monkeypatch.setattr(database_files, "MOST_COPIED", 0)
+    monkeypatch.setattr(live, "pack", disturbed)
+    last = [take.platform(settings, print) for _ in range(2)][-1]
+    assert last.of("data")[0].backup == (good if is_gap else last).name
+    assert ["a database wrote to 'app.db'" in gap.reason for gap in last.missing] == [True] * is_gap
+    usable = {each["name"]: each["torn"] for each in history.listed(settings, "shop/db") if "problem" not in each}
+    assert usable == {(good if is_gap else last).name: ["'app.db'"] * has_command}
+    if is_gap:
+        with pytest.raises(PartError, match="Add a `backup` command"):
+            history.add(settings, "shop/db", "dev", print)

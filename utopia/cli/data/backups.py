@@ -62,8 +62,6 @@ def _taken(app: str, backup: Json, screen: Screen) -> int:
         screen.line(f"Backup {backup['name']} of {app} was taken, but may not restore: {doubt}.")
         return Exit.PROBLEM
     screen.line(f"Backup {backup['name']} of {app} is complete: {byte_size(backup['bytes'])}.")
-    if backup.get("changed") and not backup.get("command"):
-        screen.warn("files changed while they were read; a database needs a `backup` command in utopia.yaml")
     return Exit.OK
 
 

@@ -35,7 +35,7 @@ def served(tmp_path_factory):
     keys = tmp_path_factory.mktemp("hosts")
     with two_data_hosts.running(keys, "agent-1", "agent-2") as found, scripted_backups.running(keys) as backups:
         backups.add(OLDER, b"older", changed=2)
-        backups.add(NEWER, b"newer", at=1798156800)
+        backups.add(NEWER, b"newer", at=1798156800, changed=1, torn=[])
         backups.entries.insert(0, {"name": FAILED, "at": 0, "problem": "the command failed", "output": ["no login"]})
         yield *found, backups
 

@@ -108,3 +108,12 @@ def test_a_time_before_a_gap_may_have_other_data(console, monkeypatch, state, st
     with pytest.raises(ConsoleError) as caught:
         chosen(console, "2026-01-01T00:00:00Z")
     assert ("data from BEFORE it" in str(vars(caught.value))) == warns
+
+
+@pytest.mark.parametrize(
+    ("facts", "warning"),
+    [({}, "may be damaged"), ({"torn": []}, ""), ({"command": True, "torn": ["'a.db'"]}, "wrote to 'a.db'")],
+)
+def test_a_restore_warns_only_of_changed_files_that_may_be_torn(facts, warning):
+    warnings = restore_origin.of_backup("shop/db", "", [{**BACKUP, "changed": 1, **facts}]).warnings
+    assert [warning in each for each in warnings] == [True] * bool(warning)

@@ -144,7 +144,7 @@ transcripts:
 
       The data of shop/db is on agent-2.
 
-  - title: a backup shows its progress, and warns of files that changed
+  - title: a backup shows its progress, and does not warn of ordinary files that changed
     command: data backup -a shop/db
     console:
       - POST /v1/apps/shop/db/backups:
@@ -156,7 +156,6 @@ transcripts:
         0:00   reading the folder on agent-1
 
       Backup 20261226-084015 of shop/db is complete: 40.0 MiB.
-      warning: files changed while they were read; a database needs a `backup` command in utopia.yaml
 
   - title: a backup whose end does not arrive is no success
     command: data backup -a shop/db
