@@ -69,7 +69,7 @@ def keep(proposal: Proposal, folder: str) -> bool:
     proposal.loses_sqlite |= not is_kept
     if is_kept and not proposal.settings.get("backup"):
         proposal.note(
-            "a backup of SQLite is not reliable while the application runs. For data that matters, use `databases`, "
+            "a backup of SQLite can fail if the database is busy and larger than 128 MiB. Then use `databases`, "
             "or add a `backup` command that writes a consistent copy; see docs/develop/data.md"
         )
     return is_kept

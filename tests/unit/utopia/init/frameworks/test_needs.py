@@ -43,7 +43,7 @@ def test_settings(name, tmp_path):
     assert {key: value for key, value in settings.items() if value} == APP | project.get("given", {}) | project[
         "settings"
     ]
-    notes = [note for note in found.notes if not note.startswith("a backup of SQLite is not reliable")]
+    notes = [note for note in found.notes if not note.startswith("a backup of SQLite can fail")]
     assert (len(notes) < len(found.notes)) == any(key == "data" and "SQLite" in text for key, text in found.facts)
     assert len(notes) == len(project.get("notes", ())), notes
     for text in (*notes, *(each.why for each in found.changes)):
