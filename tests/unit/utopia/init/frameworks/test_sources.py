@@ -49,9 +49,11 @@ def steps(folder):
 
     def trace(frame, *_):
         nonlocal count
-        count += 1
-        return trace if "/utopia/" in frame.f_code.co_filename else None
+        is_ours = "/utopia/" in frame.f_code.co_filename
+        count += is_ours  # finalizers of other tests' objects can run at any time
+        return trace if is_ours else None
 
+    re.purge()  # a full cache would drop patterns between the two runs
     of(folder)  # compiles the patterns
     sys.settrace(trace)
     try:
