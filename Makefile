@@ -104,7 +104,7 @@ gate: .venv/ready  ## before a release: CI, the upgrade, a restore and the node 
 	@$(BIN)/python tests/gate.py $(if $(COMMIT),--commit=$(COMMIT)) $(if $(PART),--part=$(PART))
 
 rota: .venv/ready  ## the other long tests, oldest first, for MINUTES=120; PART=nightly-local-damage runs one part
-	@$(BIN)/python tests/rota.py $(if $(MINUTES),--minutes=$(MINUTES)) $(if $(PART),--part=$(PART))
+	@$(BIN)/python tests/rota.py $(if $(COMMIT),--commit=$(COMMIT)) $(if $(MINUTES),--minutes=$(MINUTES)) $(if $(PART),--part=$(PART))
 
 test-times: .venv/ready  ## the slowest parts, files and tests of the last runs; PART=nightly-local and COUNT=50 choose
 	@$(BIN)/python tests/times.py $(if $(PART),--part=$(PART)) $(if $(COUNT),--count=$(COUNT))

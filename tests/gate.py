@@ -34,6 +34,8 @@ def main(argv: Sequence[str]) -> int:
     passed = json.loads(file.read_text()) if file.exists() else {}
     steps = [args.part] if args.part else STEPS
     results = {step: run.Result(step, passed[step], run.OK) for step in steps if step in passed and not args.part}
+    if results:
+        print(f"Passed on {commit[:8]} before, and not repeated: {', '.join(results)}", flush=True)
     if due := [step for step in steps if step not in results]:
         with sitting.clone_of(commit) as run_part:
             for step in due:

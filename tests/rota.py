@@ -72,11 +72,12 @@ def main(argv: Sequence[str]) -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--minutes", type=int, default=120, help="the time for all parts")
     parser.add_argument("--part", help="run this part, or all whose names start so, however long they take")
+    parser.add_argument("--commit", help="test this commit instead of HEAD")
     args = parser.parse_args(argv)
     named = parts.named(args.part, PARTS) if args.part else []
     if args.part and not named:
         parser.error(f"no part of the rota is named {args.part}; choose from: {', '.join(PARTS)}")
-    commit, began, results = sitting.commit(), time.monotonic(), []
+    commit, began, results = sitting.commit(args.commit), time.monotonic(), []
     rows, seconds = (list(map(Row, named)), math.inf) if named else (in_turn(commit), 60 * args.minutes)
     if not rows:
         print(f"Each part has passed on {commit[:8]}")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import shutil
+import signal
 import subprocess
 import tempfile
 from collections.abc import Callable, Iterator
@@ -27,7 +28,7 @@ def commit(name: str | None = None) -> str:
     """Return the id of the named commit. Without a name it is HEAD, which must be all that the checkout has."""
     if not name and (changed := git("status", "--porcelain", "--", ".", f":!{ROTA}")):
         raise SystemExit(f"Only a commit is tested, and it would lack these changes. Commit them first:\n{changed}")
-    return git("rev-parse", "--verify", f"{name or 'HEAD'}^{{commit}}")
+    return git("rev-list", "--max-count=1", f"{name or 'HEAD'}^{{commit}}", "--")
 
 
 @contextmanager
@@ -52,8 +53,12 @@ def clone_of(tested: str) -> Iterator[Callable[[str], run.Result]]:
                 shutil.rmtree(state)
             return run.run_part(part, ("remove-machines",), folder)
 
-        make("PYTHON=/usr/bin/python3", "basic-programs")  # the same Python as in .ci/run
+        before = signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that clone and machines are removed
         try:
+            make("PYTHON=/usr/bin/python3", "basic-programs")  # the same Python as in .ci/run
             yield run_part
+        except KeyboardInterrupt:
+            raise SystemExit(f"Interrupted. To continue, repeat the command with COMMIT={tested[:8]}") from None
         finally:
+            signal.signal(signal.SIGTERM, before)
             make("remove-machines")

@@ -1,6 +1,7 @@
 """The gate and the rota, in a small repository with real git and make."""
 
 import os
+import signal
 import subprocess
 from pathlib import Path
 from unittest import mock
@@ -69,16 +70,18 @@ def test_the_gate_continues_on_its_commit_and_starts_anew_on_the_next(repository
     assert repository.call(gate) == (0, ["ci", "release-one"])
 
 
-def test_an_interrupted_gate_keeps_what_has_passed(repository):
-    real = run.run_part
+def test_an_interrupted_gate_keeps_what_has_passed_and_removes_its_clone(repository):
+    real, clones = run.run_part, []
 
-    def interrupted(part, *more):
+    def interrupted(part, before, clone):
+        clones.append(clone)
         if part != "ci":
-            raise KeyboardInterrupt
-        return real(part, *more)
+            signal.raise_signal(signal.SIGTERM)
+        return real(part, before, clone)
 
-    with mock.patch.object(run, "run_part", interrupted), pytest.raises(KeyboardInterrupt):
+    with mock.patch.object(run, "run_part", interrupted), pytest.raises(SystemExit, match="with COMMIT="):
         repository.call(gate)
+    assert not clones[0].exists()
     assert repository.call(gate) == (0, ["release-one"])
 
 
@@ -97,7 +100,9 @@ def test_only_the_commit_is_tested(repository):
     for program in (gate, rota):
         with pytest.raises(SystemExit, match=r"Commit them first:\n\?\? ci\.broken"):
             repository.call(program)
-    assert repository.call(gate, "--commit=HEAD")[0] == 0
+        assert repository.call(program, "--commit=HEAD")[0] == 0
+        with pytest.raises(SystemExit, match="deadbeef"):
+            repository.call(program, "--commit=deadbeef")
     repository.commit()
     (repository.folder / "ci.broken").unlink()
     assert repository.call(gate, "--commit=HEAD")[0] == 1
