@@ -114,6 +114,7 @@ def test_nodes_reboot_and_an_operators_drain_stays(load: Load, agent: str, conte
     leader = next(name for name, leads in members.serving(context, "marathon").items() if leads)
     boots = {name: started(name) for name in (leader, *names(load.cluster, "admin"), agent)}
     node("drain", agent)
+    assert agent not in load.hosts()
     node("reboot", *boots)
     assert [name for name in boots if started(name) == boots[name]] == []
     assert drained(load) == [agent]
