@@ -445,9 +445,9 @@ roles:
     requires: {memory: 512, compact: 35, disk: {/var/lib/utopia-backup: 2}}
     pages:
       backup: {port: https, scheme: https, path: /v1/status, user: operator, secret: backup-operator}
-    added: {by: utopia-backup.destination, to: admin, when: the backup has a destination}
+    added: {by: utopia-backup.destination, or: production, to: admin, when: the environment has backups}
     tls: [https]
     doors: {https: /v1/status}
     passwords: {backup-operator: {user: operator}}
-    carry: {utopia-backup: [/var/lib/utopia-backup]}
+    carry: {utopia-backup: [/var/lib/utopia-backup, /var/lib/utopia-own-backups]}
     wipe: {utopia-backup: [/etc/utopia-backup, /var/lib/utopia-backup/topology]}

@@ -53,6 +53,8 @@ jobs:
           - nightly-local-machines
           - nightly-local-rest
           - nightly-others-backup
+          - nightly-others-own
+          - nightly-others-mixed
           - nightly-others-rehearsal
           - nightly-others-data
           - nightly-others-rows

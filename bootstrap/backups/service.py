@@ -108,7 +108,7 @@ def access(cluster: Cluster) -> Access:
     if own["ca"]:
         files["ca_file"] = str(paths.state_dir(cluster.env) / "backup-ca.crt")
         atomic.write(paths.state_dir(cluster.env) / "backup-ca.crt", own["ca"])
-    return Access(own["destination"], host_key=own["host_key"], **backup.s3_options(cluster), **files)
+    return Access(backup.destination(cluster.settings), host_key=own["host_key"], **backup.s3_options(cluster), **files)
 
 
 def _change(context: Context, script: str) -> None:

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from bootstrap.topology.plan import Phase, Plan
 
 HELP = "Set up the platform, or repair what differs from the files"
+_KEEP_A_COPY = "the password of the backups: keep a copy somewhere else, or no one can restore them"
 _WIDEST = 48  # a longer command gets a line of its own
 
 
@@ -68,7 +69,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 
 
 def _run(args: argparse.Namespace, report: Report) -> ExitStatus:
-    from bootstrap.cli.shared import chosen_nodes, supplies
+    from bootstrap.cli.shared import chosen_nodes, first_backup, supplies
     from bootstrap.cli.shared import login as shared_login
     from bootstrap.cli.verify import known
     from bootstrap.operations import new_hosts
@@ -106,6 +107,8 @@ def _run(args: argparse.Namespace, report: Report) -> ExitStatus:
     login = ""
     if made.pillar["console"] and _is_complete(outcome) and not left_out:
         login = shared_login.ensure(made.cluster)
+    if _is_complete(outcome) and not left_out and (why := first_backup.ensure(made, report)):
+        report.warning(f"there is no whole backup yet: {why}. `bootstrap status` shows the next step.")
     if report.as_json:
         report.json(outcome.as_json())
     else:
@@ -203,14 +206,14 @@ def show_next_steps(plan: Plan, report: Report) -> None:
 def next_steps(plan: Plan) -> list[tuple[str, str]]:
     """Return what to open and to run next, and what for."""
     from bootstrap.cli.shared import login as shared_login
-    from bootstrap.topology import config, edge_address
+    from bootstrap.topology import backup, config, edge_address
 
     common = edge_address.given(plan.cluster.settings)
     name = config.env_option(plan.cluster)
     env = "" if name == "local" else f" --env {name}"
     edges = () if _is_local(plan.cluster) else shared_login.addresses(plan.cluster)
     host = edges[0] if edges and not common and len(plan.cluster.nodes) == 1 else ""
-    bootstrap = _program("bootstrap")
+    bootstrap, password = _program("bootstrap"), paths.state_path(plan.env) / "secrets" / backup.PASSWORD
     return [
         *([(common, f"the address of all edges: point *.{plan.cluster.domain} at it in your DNS")] if common else []),
         *([(host, f"the host: for browsers, point *.{plan.cluster.domain} at it in your DNS")] if host else []),
@@ -218,6 +221,7 @@ def next_steps(plan: Plan) -> list[tuple[str, str]]:
         (f"{bootstrap} status{env}", "what runs, and what needs attention"),
         (f"{bootstrap} nodes{env}", "addresses and logins of all services"),
         *_for_developers(plan, edges),
+        *([(str(password), _KEEP_A_COPY)] if backup.is_own(plan.cluster) else []),
     ]
 
 

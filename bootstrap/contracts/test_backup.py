@@ -16,7 +16,7 @@ from bootstrap.topology import backup, firewall
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.plan import Plan
 from services.backup import lines
-from services.backup.repository.errors import BackupError
+from services.backup.repository.errors import BackupError, BusyError
 
 _AGENT = "mesos-agent"
 _ASKED = 3  # agents; they all have the same rules and secrets
@@ -42,6 +42,8 @@ def test_destination(node: Node, hosts: Callable[[str], Host]) -> None:
     problem = ""
     try:
         lines.read(done.stdout.splitlines(), lambda _text: None)
+    except BusyError:  # the service copies the earlier backups there, which needs both
+        return
     except BackupError as error:
         problem = " ".join(f"{error}; {error.next_step}".split())
     assert not problem, problem

@@ -8,15 +8,19 @@ from typing import Any
 
 from bootstrap.base import paths
 from bootstrap.base.events import amount
+from bootstrap.health import marathon
 from bootstrap.health.model import Health, View
 from bootstrap.health.net import UnansweredError, get
-from bootstrap.health.notices import Notice
 from bootstrap.state import found_damage
-from bootstrap.topology.backup import COMPONENT, LOGIN, ROLE
+from bootstrap.topology import component_settings
+from bootstrap.topology.backup import COMPONENT, LOGIN, OWN_MACHINES, ROLE, copy_on, is_own
+from utopia.model.definition.labels import PREVIEW
+from utopia.model.names import data_folder, some
 
 SECRET = LOGIN["secret"]
 _OF_A_TEAM = "data "  # the start of a gap that names one application
 _NAMED = 3
+_NAME_ONE = f"set {COMPONENT}.destination ({paths.doc('operate/backup.md#name-a-destination')})"
 _AT_WORK = {"waiting": "a base is being taken"}
 
 
@@ -25,15 +29,20 @@ def check(view: View) -> list[Health]:
     node = view.cluster.with_role(ROLE)[0]
     if SECRET not in view.logins:
         return [Health(ROLE, node.name, "failed", f"{COMPONENT} is not set up yet", view.converge)]
-    where, ca = (str(node.address), view.cluster.port(ROLE, "https")), paths.state_dir(view.cluster.env) / "ca/ca.crt"
     try:
-        answer = get(*where, "/v1/status", login=view.logins[SECRET], ca=ca, seconds=view.seconds)
-        if answer.status == 200:
-            return judged(view, node.name, answer.json(), time.time())
-        why = f"answers {answer.status} to /v1/status"
+        rows = judged(view, node.name, ask(view), time.time())
     except UnansweredError as error:
-        why = str(error)
-    return [Health(ROLE, node.name, "failed", f"{COMPONENT} {why}", view.journal(node.name, COMPONENT))]
+        return [Health(ROLE, node.name, "failed", f"{COMPONENT} {error}", view.journal(node.name, COMPONENT))]
+    return [*rows, *_only_copies(view, node.name)]
+
+
+def ask(view: View) -> Mapping[str, Any]:
+    """Return the service's status. Raise UnansweredError."""
+    where = str(view.cluster.with_role(ROLE)[0].address), view.cluster.port(ROLE, "https")
+    answer = get(*where, "/v1/status", login=view.logins[SECRET], ca=view.ca, seconds=view.seconds)
+    if answer.status != 200:
+        raise UnansweredError(f"answers {answer.status} to /v1/status")
+    return dict(answer.json())
 
 
 def judged(view: View, node: str, status: Mapping[str, Any], now: float) -> list[Health]:
@@ -47,11 +56,15 @@ def judged(view: View, node: str, status: Mapping[str, Any], now: float) -> list
     rows = [Health(ROLE, node, "degraded", text, step) for text, step in _problems(view, status, summary)]
     if not rows:
         schedule = f"every {status['every']}" if status["every_seconds"] else "no schedule"
+        if is_own(view.cluster):
+            schedule += f"; kept on {' and '.join(filter(None, (node, copy_on(view.cluster))))}"
         rows = [Health(ROLE, node, "ok", f"{summary}; {schedule}" + ("; one runs" if status["running"] else ""))]
     gaps = [gap for gap in newest.get("missing", ()) if _is_only_old(gap, newest)]
     warnings = [f"the newest backup lacks {_some(gaps)}"] if gaps else []
     if status["retention"] and not status.get("damage"):
         warnings.append(f"old backups were not removed: {status['retention']}")
+    if status.get("stay"):
+        warnings.append(f"the destination had other backups, so the earlier ones stay in {status['stay']}")
     if status.get("unread"):
         warnings.append(f"parts of the destination were not read back for a month: {status['unread']}")
     rows += [Health(ROLE, node, "firing", _line(text), severity="warning") for text in warnings]
@@ -82,9 +95,14 @@ def _problems(view: View, status: Mapping[str, Any], summary: str) -> Iterator[t
         take = view.command("backup --repair")
         yield _line(f"backups may not restore: {damage}"), take
     if failure := status["failure"]:
-        yield _line(f"the last backup failed: {failure['message']}; {summary}"), take
+        yield (
+            _line(f"the last backup failed: {failure['message']}; {summary}"),
+            (_NAME_ONE if failure.get("kind") == "full" and is_own(view.cluster) else take),
+        )
     elif status["old"]:
         yield f"{summary}, although one is due every {status['every']}", take
+    for text in status.get("of_own", ()):
+        yield _line(text), f"repair that, or {_NAME_ONE}"
     newest = status["newest"] or {}
     if gaps := [gap for gap in newest.get("missing", ()) if not _is_only_old(gap, newest)]:
         yield _line(f"the newest backup lacks {_some(gaps)}"), take
@@ -94,11 +112,24 @@ def _is_only_old(gap: str, newest: Mapping[str, Any]) -> bool:
     return gap.startswith(_OF_A_TEAM) and gap not in newest.get("without_copy", ())
 
 
-def unconfigured(view: View) -> list[Notice]:
-    """Return a notice if production has no backup. It is no problem, because scripts rely on the exit status."""
-    if not view.cluster.production or view.cluster.with_role(ROLE):
+def _only_copies(view: View, node: str) -> list[Health]:
+    """Return a problem if applications have `data` on the only host with backups, and no one has chosen that."""
+    cluster = view.cluster
+    if component_settings.of(cluster, COMPONENT)["destination"] or copy_on(cluster):
         return []
-    return [Notice("backup", "", f"not configured: set {COMPONENT}.destination ({paths.doc('operate/backup.md')})")]
+    apps = sorted(
+        app["id"][1:]
+        for app in marathon.applications(view)
+        if any(
+            each.get("hostPath") == data_folder(app["id"][1:])
+            for each in (app.get("container") or {}).get("volumes", ())
+        )
+        if PREVIEW not in (app.get("labels") or {})
+    )
+    text = f"the data of {some(apps)} has no copy outside this host, which also has the backups"
+    return (
+        [Health(ROLE, node, "degraded", text, f"{_NAME_ONE}; or write `destination: {OWN_MACHINES}`")] if apps else []
+    )
 
 
 def _some(gaps: list[str]) -> str:

@@ -56,6 +56,8 @@ def of_certificates(view: View) -> list[Notice]:
 
 def of_backups(view: View) -> list[Notice]:
     """Return a destination that shares a host or a disk with the data. An older service does not report the disk."""
+    if backup.is_own(view.cluster):
+        return []
     nodes, step = view.cluster.with_role(backup.ROLE), f"choose other storage ({paths.doc('operate/backup.md')})"
     if nodes and (server := _server_of_backups(view.cluster)) and (data := _data_on(view.cluster, server)):
         detail = f"{backup.destination(view.cluster.settings)} is on the same host as {some(data)}"

@@ -10,11 +10,12 @@ from bootstrap.phases import Context
 from bootstrap.salt import damage, whose_machines
 from bootstrap.salt.files import Files
 from bootstrap.state import accepted_certificates, lineage, secrets_key, shared_files
-from bootstrap.state.secrets import Secrets
+from bootstrap.state.secrets import Secrets, generate
 from bootstrap.state.secrets_key import LostKeyError
 from bootstrap.topology import backup, edge_certificates
 from bootstrap.topology.model import ADMIN_ROLE
 from services.common.secret_keys import key_id
+from utopia.base import atomic
 
 FILE = damage.KEY_ID  # on the admin node
 _HAS_KEY = f"if [ -e {FILE} ] || [ -e {secrets_key.ON_SCHEDULER} ]; then echo yes; fi"
@@ -34,6 +35,8 @@ def create_first_key(context: Context) -> None:
     accepted_certificates.keep(env, Secrets(env).values(certificates).values())
     if context.cluster.with_role(backup.ROLE):
         lineage.create(env)
+    if backup.is_own(context.cluster) and f"secrets/{backup.PASSWORD}" not in had:
+        atomic.create(Secrets(env).path(backup.PASSWORD), generate())
 
 
 def _create_key(context: Context) -> None:

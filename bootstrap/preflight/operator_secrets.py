@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from bootstrap.preflight.finding import ERROR, WARNING, HostFinding
 from bootstrap.state import accepted_certificates
 from bootstrap.state.secrets import Secrets
-from bootstrap.topology import edge_certificates, plan
+from bootstrap.topology import backup, edge_certificates, plan
 from bootstrap.topology.model import Cluster
 
 RULE = "given-secrets"
@@ -16,6 +16,8 @@ RULE = "given-secrets"
 def given_secrets(cluster: Cluster) -> Iterator[HostFinding]:
     """Report secrets that are missing, empty, or readable by others."""
     names = {name for secrets in plan.make(cluster).secrets.values() for name in secrets}
+    if backup.is_own(cluster) and not Secrets(cluster.env).path(backup.PASSWORD).exists():
+        names.discard(backup.PASSWORD)  # the run generates it
     for lack in Secrets(cluster.env).not_given(names):
         why = "it comes from a vendor, or must outlive the state folder, so it is not generated"
         yield HostFinding(

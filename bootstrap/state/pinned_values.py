@@ -21,13 +21,13 @@ def read(env: str) -> Given | None:
 
 def keep(cluster: Cluster) -> None:
     """Record the values that the nodes get now."""
-    values = changes.wanted(cluster) | {_DESTINATION: backup.destination(cluster.settings)}
+    values = changes.wanted(cluster) | {_DESTINATION: backup.named(cluster.settings)}
     node_records.update(cluster.env, node_records.PINNED, {_ALL: values})
 
 
 def warnings(cluster: Cluster) -> list[str]:
     """Return a warning if the backups' destination differs from that of the last run."""
     old = given.values.get(_DESTINATION) if (given := read(cluster.env)) else None
-    if not old or old == backup.destination(cluster.settings):
+    if not old or old == backup.named(cluster.settings):
         return []
     return [f"{_DESTINATION} has changed: existing backups stay at {old}, and are no longer listed or removed"]

@@ -18,23 +18,41 @@ PASSWORD, S3_KEYS, SSH_KEY = "given-backup-password", "given-backup-s3", "given-
 FOLDER = "/var/lib/utopia-backup"
 TOPOLOGY = f"{FOLDER}/topology"
 CONFIG = "/etc/utopia-backup"
+OWN_FOLDER = "/var/lib/utopia-own-backups"  # also on the agent with the second copy
+OWN_MACHINES = "own-machines"  # the value of `destination` that declines any other
 _AGENT, _INDEX = "mesos-agent", "elasticsearch"
 _KEYS = {"folder": {}, "s3": {"s3_file": S3_KEYS}, "sftp": {"ssh_key_file": SSH_KEY}}
 
 
+def named(settings: Any) -> Any:
+    """Return the destination in the `settings` of a topology, which may be invalid; "" for its own machines."""
+    written = component_settings.at(settings, f"{COMPONENT}.destination")
+    return "" if written == OWN_MACHINES else written or ""
+
+
 def destination(settings: Any) -> Any:
-    """Return the destination in the `settings` of a topology, which may be invalid; "" if there is none."""
-    return component_settings.at(settings, f"{COMPONENT}.destination")
+    """Return where the admin node stores the backups."""
+    return named(settings) or OWN_FOLDER
+
+
+def is_own(cluster: Cluster) -> bool:
+    """Return whether the environment has backups, and keeps them on its own machines."""
+    return bool(cluster.with_role(ROLE)) and not named(cluster.settings)
+
+
+def copy_on(cluster: Cluster) -> str:
+    """Return the agent that has the second copy of the admin node's own folder, or "" if there is no other."""
+    return next((node.name for node in cluster.with_role(_AGENT) if ROLE not in node.roles), "")
 
 
 def folder(cluster: Cluster) -> str:
-    """Return the destination if it is a folder of the admin node, else ""."""
+    """Return the named destination if it is a folder of the admin node, else ""."""
     place = destinations.parse(destination(cluster.settings))
-    return place.path if place.kind == "folder" else ""
+    return place.path if place.kind == "folder" and named(cluster.settings) else ""
 
 
 def given(cluster: Cluster) -> dict[str, str]:
-    """Return setting of the service -> the secret that the operator supplies for it."""
+    """Return setting of the service -> its secret. The operator supplies them for a named destination."""
     return {"password_file": PASSWORD, **_KEYS[destinations.parse(destination(cluster.settings)).kind]}
 
 
@@ -56,7 +74,10 @@ def of(cluster: Cluster) -> dict[str, Any]:
     own, port = component_settings.of(cluster, COMPONENT), cluster.port(ROLE, "https")
     config = {
         "environment": cluster.env,
-        **{key: own[key] for key in ("destination", "every", "keep", "host_key")},
+        "destination": destination(cluster.settings),
+        "own_folder": OWN_FOLDER,
+        "copy_on": copy_on(cluster) if is_own(cluster) else "",
+        **{key: own[key] for key in ("every", "keep", "host_key")},
         **s3_options(cluster),
         **({"read_back": True} if own["read_back"] else {}),
         **{key: f"{CONFIG}/{secret}" for key, secret in given(cluster).items()},

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from ipaddress import IPv4Address, IPv4Network
@@ -9,6 +10,8 @@ from typing import Any
 
 from bootstrap.topology.finding import FileFinding, Keys
 from bootstrap.topology.model import Role
+
+LAB_AS_PRODUCTION = "UTOPIA_LAB_AS_PRODUCTION"
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,6 +75,11 @@ class Draft:
     removed: Mapping[str, str] = field(default_factory=dict)
     states: Mapping[str, Any] = field(default_factory=dict)
     formulas: Mapping[str, Any] = field(default_factory=dict)
+
+    @property
+    def refuses_lab(self) -> bool:
+        """Return whether lab machines and their settings are errors. Tests run production's defaults on containers."""
+        return self.production and not os.environ.get(LAB_AS_PRODUCTION)
 
     def provider(self, role: Role) -> str:
         """Return the provider of `role`: the one in the topology, else the default, or "" if there is none."""

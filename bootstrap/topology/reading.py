@@ -41,8 +41,10 @@ def read(env: str, file: str, data: Any, roles: Mapping[str, Role], findings: li
     driver, driver_settings = _driver(top)
     everywhere = _known(top, "everywhere", roles)
     entries, complete = _entries(top, roles, everywhere, driver)
+    production = top.flag("production")
     for role in roles.values():
-        if role.added and component_settings.at(top.raw.get("settings"), role.added["by"]):
+        is_default = production and role.added.get("or") == "production"
+        if is_default or (role.added and component_settings.at(top.raw.get("settings"), role.added["by"])):
             entries = tuple(_with_role(entry, role) for entry in entries)
     return Draft(
         env=env,
@@ -52,7 +54,7 @@ def read(env: str, file: str, data: Any, roles: Mapping[str, Role], findings: li
         driver_settings=driver_settings,
         domain=top.text("domain", required="add a domain, such as <env>.example.com"),
         network=_network(top),
-        production=top.flag("production"),
+        production=production,
         entries=entries,
         settings=top.section("settings"),
         providers=top.section("providers"),

@@ -102,7 +102,7 @@ def row(name: str, fields: Fields) -> Role:
         site=site,
         names=fields.texts("certificate"),
         requires=_requires(fields.inner("requires", *_REQUIRES)),
-        added=_record(fields, "added", ("by", "to", "when")),
+        added=_record(fields, "added", ("by", "to", "when"), ("or",)),
         always_tls=tls,
         health=health,
         unasked=fields.text("unasked") or "",

@@ -40,9 +40,10 @@ SCHEDULERS_STORE = tuple(
     f"services/scheduler/{part}"
     for part in ("__init__.py", "clock.py", "definitions/", "instances/", "older/", "secrets/", "storage/")
 )
+OWN_BACKUPS = tuple(f"services/agent/{part}" for part in ("__init__.py", "data/__init__.py", "data/own_backups.py"))
 # Used by one service, besides its own folder.
 MORE = {
-    "backup": ("utopia/base/atomic.py", "utopia/base/sizes.py", *DEFINITION, *SCHEDULERS_STORE),
+    "backup": ("utopia/base/atomic.py", "utopia/base/sizes.py", *DEFINITION, *SCHEDULERS_STORE, *OWN_BACKUPS),
     "console": ("utopia/", "wheels/", "scripts/", "manual/"),
     "links": ("utopia/base/atomic.py",),
     "router": ("utopia/base/atomic.py", *DEFINITION),

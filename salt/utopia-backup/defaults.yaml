@@ -1,6 +1,7 @@
 # The backup of the whole platform (docs/operate/backup.md). `settings: {utopia-backup: {...}}` of an environment overrides these keys.
 packages: [restic, openssh-client]  # Debian packages to install
-# A folder of the admin node, sftp:user@host:/path, or s3:https://host/bucket/prefix. Without one, nothing is backed up.
+# A folder of the admin node, sftp:user@host:/path, s3:https://host/bucket/prefix, or own-machines.
+# Without one, production uses its own machines, and other environments have no backups.
 destination: ""
 every: 6h  # time between two backups, or never
 # The newest backups, and the newest of each day, week and month. `application`: of those that developers take, for each.

@@ -112,7 +112,8 @@ def _command(settings: Settings, options: argparse.Namespace) -> dict[str, Any]:
     def taken() -> dict[str, Any]:
         backup = take.platform(settings, _say, by=options.by)
         damage = store.damage(settings)
-        return damage.judged(backup) | status.last_retention(settings) | {"destination_damage": damage.text}
+        more = {"destination_damage": damage.text, "second_copy": status.second_copy(settings).get("problem", "")}
+        return damage.judged(backup) | status.last_retention(settings) | more
 
     def note_damage() -> dict[str, Any]:
         record.note(store.records(settings), record.MAIN, options.text)

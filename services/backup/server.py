@@ -13,6 +13,7 @@ from prometheus_client import CollectorRegistry, Gauge, generate_latest
 
 from services.backup import console_api, same_disk, schedule, status
 from services.backup.archive.archiver import Archiver
+from services.backup.own import second_copy
 from services.backup.settings import Settings
 from services.common import daemon, http_server, logins
 from services.common.settings import SettingsError, address
@@ -43,7 +44,7 @@ async def serve(settings: Settings, config: str) -> None:
     tls, readers = check(settings, config)
     archiver = Archiver(settings)
     async with http_server.listening(application(settings, readers, archiver), *address(settings.bind), tls=tls):
-        with archiver.running():
+        with archiver.running(), second_copy.running(settings):
             await daemon.until_signal(schedule.keep(settings, config))
 
 
@@ -79,7 +80,7 @@ def metrics(now: Mapping[str, Any]) -> str:
         ("duration_seconds", "How long the newest backup took", newest.get("seconds", 0)),
         ("bytes", "Size of the newest backup, before deduplication", newest.get("bytes", 0)),
         ("missing", "What the newest backup could not take", len(newest.get("missing", ()))),
-        ("failed", "1 = the last attempt failed", bool(now["failure"])),
+        ("failed", "1 = the last attempt or its second copy failed", bool(now["failure"] or now.get("of_own"))),
         ("damaged", "1 = the destination is damaged, and needs a repair", bool(now.get("damage"))),
         ("old", "1 = the schedule has missed two backups", now["old"]),
         ("held", "1 = a restore is unfinished, so no backup is taken", now["hold"]),

@@ -94,6 +94,13 @@ class Settings:
     bucket_lookup: str = ""
     local_folders: tuple[str, ...] = ()  # of this node, with data that a backup saves
     read_back: bool = False  # read all of the destination once a month
+    own_folder: str = ""  # has the backups until there is another destination
+    copy_on: str = ""  # the agent that has a copy of that folder
+
+    @property
+    def is_own(self) -> bool:
+        """Return whether the backups are on the environment's own machines."""
+        return self.destination == self.own_folder
 
     @property
     def access(self) -> Access:

@@ -6,12 +6,14 @@ import json
 import logging
 import time
 from dataclasses import asdict
+from pathlib import Path
 from typing import Any
 
 from services.backup import store
 from services.backup.archive import summaries
 from services.backup.damage import record
 from services.backup.damage.rounds import Round
+from services.backup.own import arrival
 from services.backup.repository.catalogue import Catalogue
 from services.backup.repository.errors import BackupError
 from services.backup.repository.manifest import PLATFORM, Manifest
@@ -21,6 +23,8 @@ from utopia.base import atomic
 log = logging.getLogger(__name__)
 PAUSE_SECONDS = 900  # before the first backup, while a new environment is set up, and after a failed one
 _LEAST_OLD_SECONDS = 3600
+_LATE_COPY_SECONDS, _BOUND_SECONDS = 180, 86400
+_SECOND_COPY = "second-copy.json"
 _KILLED = BackupError("the backup was interrupted", "take a backup again; earlier ones are unchanged")
 
 
@@ -61,6 +65,23 @@ def note_retention(settings: Settings, removed: list[str], problem: str) -> None
 def note_merge(settings: Settings, problem: str) -> None:
     """Record why the recent WAL was not merged, or that it was."""
     _write(settings, "merge", {"problem": problem and f"the recent WAL was not merged: {problem}"})
+
+
+def note_second_copy(settings: Settings, host: str, problem: str) -> None:
+    """Record the agent that has a copy of our own folder, and why it is not up to date."""
+    since = second_copy(settings).get("since") or time.time()
+    document = {"host": host, "problem": problem, "since": since if problem else 0}
+    atomic.write(Path(settings.folder, _SECOND_COPY), json.dumps(document))
+
+
+def second_copy(settings: Settings) -> dict[str, Any]:
+    """Return what `note_second_copy` has recorded, also for an earlier destination."""
+    return _document(Path(settings.folder, _SECOND_COPY))
+
+
+def note_bound(settings: Settings) -> None:
+    """Record that backups were removed before their time."""
+    _write(settings, "bound", {"at": time.time()})
 
 
 def note_round(settings: Settings, state: Round) -> None:
@@ -117,7 +138,18 @@ def current(settings: Settings, now: float) -> dict[str, Any]:
         "archives": archives,
         "damage": damage,
         "unread": (read.problem or "it is catching up") if settings.read_back and read.is_late(now) else "",
+        "of_own": _of_own(settings, now) if settings.is_own else [],
+        "stay": settings.own_folder if arrival.stay(settings) else "",
     }
+
+
+def _of_own(settings: Settings, now: float) -> list[str]:
+    """Return the problems of backups on the environment's own machines."""
+    copy = second_copy(settings)
+    problems = [copy["problem"]] if copy.get("problem") and now - copy["since"] > _LATE_COPY_SECONDS else []
+    if now - _read(settings, "bound").get("at", 0) < _BOUND_SECONDS:
+        problems.append("the backups have reached the bound of their space, so older ones were removed early")
+    return problems
 
 
 def is_due(settings: Settings, now: float) -> bool:
@@ -147,7 +179,10 @@ def _failure(error: BackupError) -> dict[str, Any]:
 
 
 def _read(settings: Settings, name: str) -> dict[str, Any]:
-    path = store.records(settings) / f"{name}.json"
+    return _document(store.records(settings) / f"{name}.json")
+
+
+def _document(path: Path) -> dict[str, Any]:
     try:
         return dict(json.loads(path.read_bytes()))
     except FileNotFoundError:

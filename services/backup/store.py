@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import hashlib
+import logging
 import shutil
 import time
 import uuid
@@ -19,6 +20,7 @@ from pathlib import Path
 
 from services.backup import earlier_boot
 from services.backup.damage import copies, files, record, witness
+from services.backup.own import arrival, places
 from services.backup.parts import Say
 from services.backup.repository.catalogue import Catalogue
 from services.backup.repository.errors import BusyError, HeldError, NoRepositoryError
@@ -26,7 +28,9 @@ from services.backup.repository.restic import Restic
 from services.backup.settings import Settings
 from utopia.base import atomic
 
-TAKE, LOAD, USE, REPAIR = "take.lock", "load.lock", "use.lock", "repair.lock"
+log = logging.getLogger(__name__)
+TAKE, LOAD, USE, REPAIR, COPY = "take.lock", "load.lock", "use.lock", "repair.lock", "copy.lock"
+_COPY_SECONDS = 60.0
 _SEEN, _REVISION = "repository", "revision"
 
 
@@ -80,7 +84,7 @@ def lock(settings: Settings, name: str, *, shared: bool = False, seconds: float 
                 if time.monotonic() >= deadline:
                     if name == REPAIR:
                         raise BusyError("the destination is being repaired, or old backups are being removed") from None
-                    work = {TAKE: "taken", LOAD: "loaded"}.get(name, "taken, read or removed")
+                    work = {TAKE: "taken", LOAD: "loaded", COPY: "copied"}.get(name, "taken, read or removed")
                     raise BusyError(f"another backup is being {work}") from None
                 time.sleep(0.05)
         yield file.fileno()
@@ -95,9 +99,18 @@ def is_taking(settings: Settings) -> bool:
         return True
 
 
+def settle(settings: Settings, say: Say) -> None:
+    """Bring the backups of our own machines to the destination first. Raise BackupError, and BusyError meanwhile."""
+    if arrival.is_due(settings):
+        with lock(settings, COPY, seconds=_COPY_SECONDS):
+            if arrival.is_due(settings):
+                arrival.arrive(settings, say)
+
+
 @contextlib.contextmanager
 def reading(settings: Settings, *, cached: bool = True) -> Iterator[Catalogue]:
     """Give the backups; none is removed meanwhile. Raise BackupError. `cached`: use local copies of metadata."""
+    settle(settings, log.info)
     with lock(settings, USE, shared=True):
         yield _catalogue(settings) if cached else Catalogue(replace(restic(settings), cache=None))
 
@@ -106,6 +119,7 @@ def reading(settings: Settings, *, cached: bool = True) -> Iterator[Catalogue]:
 def writing(settings: Settings, say: Say) -> Iterator[Catalogue]:
     """Give the backups, for adding one. Create the repository if this destination never had one."""
     refuse_if_held(settings)
+    settle(settings, say)
     with lock(settings, USE, shared=True) as held:
         with lock(settings, "create.lock"):
             catalogue = _existing_or_new(settings, held, say)
@@ -141,7 +155,7 @@ def restic(settings: Settings, *locks: int) -> Restic:
     """Return restic with our cache. The damage that it meets is recorded."""
     folder = records(settings)
     observer = witness.Witness(folder, partial(note_change, settings))
-    return Restic(settings.access, earlier_boot.cache(folder / "restic-cache"), locks, observer)
+    return Restic(settings.access, earlier_boot.cache(folder / "restic-cache"), locks, observer, places.bound(settings))
 
 
 def clean_cache(settings: Settings) -> None:

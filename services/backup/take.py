@@ -4,20 +4,23 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Generator, Iterator
+from dataclasses import replace
 from functools import partial
 
 from services.backup import parts, retention, status, store
 from services.backup.data import late
+from services.backup.own import second_copy
 from services.backup.parts import Part, Say, Source
 from services.backup.repository.catalogue import DRAFT
 from services.backup.repository.errors import BackupError, FullError, InvalidError, PartError
-from services.backup.repository.manifest import Manifest, Missing, is_name
-from services.backup.settings import Settings
+from services.backup.repository.manifest import PLATFORM, Manifest, Missing, is_name
+from services.backup.settings import Keep, Settings
 from services.backup.writer import Writer
 from utopia.model.names import is_label
 
 DATA = "data"
 _LOCK_SECONDS = 2.0  # the status holds the lock for a moment
+_LEAST = Keep(last=1, daily=0, weekly=0, monthly=0, application=1)
 _NOT_YET = Missing(DATA, "", "the backup has not finished this part")
 
 
@@ -33,13 +36,19 @@ def platform(settings: Settings, say: Say, *, by: str = "", named: Callable[[str
             backup = _all_parts(settings, say, by, named)
         except BackupError as error:
             status.note_end(settings, error)
+            if isinstance(error, FullError) and settings.is_own:
+                _tidy(partial(_make_room, settings, say), say)
             raise
         except Exception as error:
             status.note_end(settings, BackupError(f"{type(error).__name__}: {error}"))
             raise
         status.note_newest(settings, backup)
         status.note_end(settings, None)
-        status.note_retention(settings, *_tidy(partial(retention.after_platform, settings, backup.name, say), say))
+        removed, problem = _tidy(partial(retention.after_platform, settings, backup.name, say), say)
+        status.note_retention(settings, removed, problem)
+        if settings.is_own and settings.copy_on:
+            say(f"copying the backups to {settings.copy_on}")
+            second_copy.update(settings, tidy=not problem)
     return backup
 
 
@@ -58,7 +67,21 @@ def application(settings: Settings, source: Source, say: Say, *, by: str = "", s
         writer.add(DATA, source)
         backup = writer.commit((), by)
     _tidy(partial(retention.after_application, settings, backup.name, say), say)
+    if settings.is_own and (problem := second_copy.update(settings)):
+        say(problem)
     return backup
+
+
+def _make_room(settings: Settings, say: Say) -> list[str]:
+    """Free what a failed backup has written, so that the archive goes on. Give up the oldest backups for the next."""
+    with store.reading(settings) as catalogue:
+        entries = catalogue.entries(kind=PLATFORM, lineage=settings.lineage)
+    newest, drafts = entries[-1].name if entries else "", {each.name for each in entries if each.role == DRAFT}
+    for keep in (replace(settings.keep, weekly=0, monthly=0), _LEAST):
+        if removed := set(retention.after_platform(replace(settings, keep=keep), newest, say)) - drafts:
+            status.note_bound(settings)
+            return sorted(removed)
+    return []
 
 
 def _all_parts(settings: Settings, say: Say, by: str, named: Callable[[str], Part]) -> Manifest:

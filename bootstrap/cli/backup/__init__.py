@@ -44,13 +44,18 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run the command. Return status 18 if a backup fails or is incomplete."""
-    from bootstrap.topology import backup, config
+    from bootstrap.topology import backup, component_settings, config
 
     cluster = config.load(args.env)
     if args.rehearse or (cluster.with_role(backup.ROLE) and not args.only):
         from bootstrap.cli.backup import platform
 
-        return (platform.rehearse if args.rehearse else platform.run)(cluster, args, report)
+        if args.rehearse:
+            return platform.rehearse(cluster, args, report)
+        # The snapshots may be the only copy outside the machines, and only this command takes them.
+        if backup.is_own(cluster) and component_settings.of(cluster, "elasticsearch")["snapshots"]["type"]:
+            return platform.run(cluster, args, report, lambda: _take(*chosen(args), report))
+        return platform.run(cluster, args, report)
     if args.remove is not None or args.repair:
         option = "--repair" if args.remove is None else "--remove"
         raise UsageError(
@@ -62,14 +67,19 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         return show_all(view, keepers, report)
     if args.verify:
         return _verify(args.verify, view, keepers, report)
-    taken, deleted = [], []
-    for role, keeper in keepers.items():
-        taken.append(keeper.take(view, log_of(report, role)))
-        deleted += _pruned(keeper, view, taken[-1], report)
+    taken, deleted = _take(view, keepers, report)
     _show(taken, report, deleted=deleted)
     for name in deleted:
         report.line(f"deleted: {name}")
     return ExitStatus.OK
+
+
+def _take(view: View, keepers: dict[str, Keeper], report: Report) -> tuple[list[Backup], list[str]]:
+    taken, deleted = [], []
+    for role, keeper in keepers.items():
+        taken.append(keeper.take(view, log_of(report, role)))
+        deleted += _pruned(keeper, view, taken[-1], report)
+    return taken, deleted
 
 
 def _pruned(keeper: Keeper, view: View, taken: Backup, report: Report) -> list[str]:

@@ -1,4 +1,4 @@
-"""The part of `bootstrap backup` for environments with a destination. The admin node does all but a rehearsal."""
+"""The part of `bootstrap backup` for environments with backups. The admin node does all but a rehearsal."""
 
 from __future__ import annotations
 
@@ -29,10 +29,16 @@ from utopia.model.names import some
 
 _SHOWN = 20  # differences of one part; --json has all
 Call = Callable[..., dict[str, Any]]
+Snapshots = Callable[[], tuple[list[Backup], list[str]]]
 
 
-def run(cluster: Cluster, args: argparse.Namespace, report: Report) -> ExitStatus:
-    """Run the command. Return status 18 if the newest or the verified backup is incomplete, or one is damaged."""
+def run(
+    cluster: Cluster, args: argparse.Namespace, report: Report, of_index: Snapshots = lambda: ([], [])
+) -> ExitStatus:
+    """Run the command. Return status 18 if the newest or the verified backup is incomplete, or one is damaged.
+
+    `of_index` takes the log index's own snapshots, and returns them and the names of the deleted ones.
+    """
     for name in (args.remove, None if args.verify == LATEST else args.verify):
         if name is not None and not manifest.is_name(name):
             raise UsageError(f"{name!r} is not the name of a backup", next_step="bootstrap backup --list")
@@ -51,7 +57,7 @@ def run(cluster: Cluster, args: argparse.Namespace, report: Report) -> ExitStatu
             return _repair(call, report)
         if args.verify:
             return _verify(call, args.verify, cluster.env, report)
-        return _remove(call, args.remove, report) if args.remove else _take(call, report)
+        return _remove(call, args.remove, report) if args.remove else _take(call, report, of_index)
 
 
 def rehearse(real: Cluster, args: argparse.Namespace, report: Report) -> ExitStatus:
@@ -85,21 +91,28 @@ def _show_rehearsal(
     return status
 
 
-def _take(call: Call, report: Report) -> ExitStatus:
+def _take(call: Call, report: Report, of_index: Snapshots) -> ExitStatus:
     result = call("take", "--by=operator")
     taken = manifest.from_json(result)
     damaged = [{"name": "", "error": text}] if (text := result.get("destination_damage")) else []
+    snapshots, deleted = of_index()
+    deleted += result["removed"]
     if report.as_json:
-        report.json({"backups": [_judged(result)], "deleted": result["removed"], "damaged": damaged})
+        backups = [*(each.as_json() for each in snapshots), _judged(result)]
+        report.json({"backups": backups, "deleted": deleted, "damaged": damaged})
+    for each in snapshots:
+        report.line(f"{each.role}: snapshot {each.name}")
     _table([result], report)
     _gaps(taken, report)
-    for name in result["removed"]:
+    for name in deleted:
         report.line(f"deleted: {name}")
     if damaged:
         return _damage(damaged, report)
     if result["retention"]:
         report.warning(f"{taken.name} was taken, but older backups were not removed: {result['retention']}")
-    return ExitStatus.BACKUP if taken.missing or result["retention"] else ExitStatus.OK
+    if uncopied := result.get("second_copy"):
+        report.warning(f"{taken.name} was taken, but {uncopied}")
+    return ExitStatus.BACKUP if taken.missing or result["retention"] or uncopied else ExitStatus.OK
 
 
 def _list(result: Mapping[str, Any], report: Report) -> ExitStatus:

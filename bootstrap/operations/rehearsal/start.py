@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import shutil
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from dataclasses import replace
 from ipaddress import IPv4Network
 from pathlib import Path
 
-from bootstrap.backups import service
+from bootstrap.backups import own_folder, service
 from bootstrap.backups.source import Contents, Source
 from bootstrap.base import engine, paths
 from bootstrap.base.errors import BackupError, OperatorError, UsageError
@@ -14,10 +18,12 @@ from bootstrap.drivers import image
 from bootstrap.operations.rehearsal import removal, steps, topology
 from bootstrap.operations.restore.request import own_lineage
 from bootstrap.operations.run import run_operation
-from bootstrap.phases.execute import Outcome
+from bootstrap.phases import Context
+from bootstrap.phases.execute import Outcome, exclusive
 from bootstrap.preflight import host_facts
 from bootstrap.state import found_damage
 from bootstrap.topology import backup, plan, pure_yaml
+from bootstrap.topology.component_settings import merged
 from bootstrap.topology.model import Cluster
 from services.backup.parts.topology import MAIN
 from services.backup.repository.errors import DamagedError
@@ -27,6 +33,28 @@ from utopia.base import reading_files
 
 def run(real: Cluster, report: Report) -> tuple[Manifest, dict[str, list[str]], Outcome]:
     """Return the backup, how each restored part differs from it, and the run. Raise OperatorError if that fails."""
+    with _readable(real, report) as readable:
+        return _run(readable, backup.destination(real.settings), report)
+
+
+@contextmanager
+def _readable(real: Cluster, report: Report) -> Iterator[Cluster]:
+    """Yield the environment with a destination that this computer reaches. Without one, its backups are fetched."""
+    if not backup.is_own(real):
+        yield real
+        return
+    (folder := paths.state_dir(real.env) / "rehearsal" / "fetched").mkdir(parents=True, exist_ok=True)
+    with exclusive(folder), closing(Context(plan.make(real), report.progress)) as context:
+        shutil.rmtree(copy := folder / "backups", ignore_errors=True)  # of a rehearsal that was killed
+        try:
+            report.progress("backup", f"fetching the backups to {copy}")
+            own_folder.fetch(context, copy)
+            yield replace(real, settings=merged(real.settings, {backup.COMPONENT: {"destination": str(copy)}}))
+        finally:
+            shutil.rmtree(copy)
+
+
+def _run(real: Cluster, destination: str, report: Report) -> tuple[Manifest, dict[str, list[str]], Outcome]:
     source, contents = _newest(real, report)
     chosen, name = contents.manifest, topology.name(real.env)
     parts = list(dict.fromkeys(stream.part for stream in chosen.streams))
@@ -47,7 +75,7 @@ def run(real: Cluster, report: Report) -> tuple[Manifest, dict[str, list[str]], 
         outcome = run_operation(context, phases, report, log=log)
     if outcome.errors:
         if isinstance(cause := outcome.errors[0].__cause__, DamagedError):
-            found_damage.note(real.env, source.access.destination, str(cause))
+            found_damage.note(real.env, destination, str(cause))
         raise _failure(outcome.errors[0], chosen, log)
     return chosen, {part: context.differences.get(part, []) for part in parts}, outcome
 

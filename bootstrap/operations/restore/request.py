@@ -7,12 +7,19 @@ import tempfile
 import time
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 
 from bootstrap.backups.source import Contents, Source
 from bootstrap.base import paths
-from bootstrap.base.errors import FileAccessError, InvalidTopologyError, RefusedError, UsageError
+from bootstrap.base.errors import (
+    BackupError,
+    FileAccessError,
+    InvalidTopologyError,
+    RefusedError,
+    UnreachableError,
+    UsageError,
+)
 from bootstrap.base.report import Report
 from bootstrap.operations import LATEST
 from bootstrap.state import lineage, restored_folder
@@ -63,8 +70,20 @@ class Request:
     @cached_property
     def source(self) -> Source:
         """Return the reader of the destination."""
-        via = self.args.via or ""
-        return Source(self._access(), lambda text: self.report.progress("backup", text), via=via, env=self.env)
+        access, log = self._access(), partial(self.report.progress, "backup")
+        *first, last = self._readers()
+        for via in first:
+            try:
+                return Source(access, log, via=via, env=self.env)
+            except (UnreachableError, BackupError) as error:
+                self.report.warning(f"{via} does not give the backups, so {last} is asked: {error.what}")
+        return Source(access, log, via=last, env=self.env)
+
+    @property
+    def local_folder(self) -> Path | None:
+        """Return the folder of this computer from which the backups are read, if they are."""
+        source = self.args.source or ""
+        return Path(source) if source.startswith("/") and not self.args.via else None
 
     def contents(self, name: str = "") -> Contents:
         """Return the named backup, else the backup `name`, else the newest of any environment with this name."""
@@ -78,7 +97,8 @@ class Request:
         """Return the operator's topology, or the backup's if there is none. Nothing is written."""
         is_own = os.path.lexists(self.path)
         cluster = config.load(str(self.path), anew=record) if is_own else self._of_backup(contents, record)
-        if not cluster.with_role(backup.ROLE):
+        is_remote = not self.source.access.destination.startswith("/")
+        if not cluster.with_role(backup.ROLE) or (backup.is_own(cluster) and is_remote and not self.args.part):
             raise UsageError(
                 "the topology has no destination, from which the admin node could load the backup; nothing was changed",
                 where=str(self.path),
@@ -120,7 +140,9 @@ class Request:
     def given(self, cluster: Cluster) -> dict[str, bytes]:
         """Return the secrets that have opened the topology's destination, by their names in the state folder."""
         access = self.source.access
-        if access.destination != backup.destination(cluster.settings):
+        if access.destination != backup.destination(cluster.settings) and not (
+            backup.is_own(cluster) and self.local_folder
+        ):
             return {}
         files = {secret: getattr(access, key) for key, secret in backup.given(cluster).items()}
         return {name: reading_files.read(Path(file)) for name, file in files.items() if file}
@@ -150,12 +172,21 @@ class Request:
         folder, old = paths.state_path(self.env), sorted(restored_folder.replaced(self.env, saved))
         return f"writes the state folder {folder}" + (f", and sets aside its {some(old)}" if old else "")
 
+    @cached_property
+    def _known(self) -> Cluster | None:
+        known = config.check(str(self.path), anew=Record()).cluster if self.path.exists() else None
+        return known or (None if self.args.source else config.load(self.args.env))
+
+    def _readers(self) -> list[str]:
+        """Return the hosts that may run restic, or "" for this computer. Without a destination, two nodes can."""
+        if self.args.via or self.args.source or not (self._known and backup.is_own(self._known)):
+            return [self.args.via or ""]
+        admin, other = self._known.with_role(backup.ROLE)[0].name, backup.copy_on(self._known)
+        return [other] if other and self.args.part == "admin" else [admin, *filter(None, [other])]
+
     def _access(self) -> Access:
         """Return the options, completed by the topology and the state folder if these mean the same destination."""
-        args = self.args
-        known = config.check(str(self.path), anew=Record()).cluster if self.path.exists() else None
-        if known is None and not args.source:
-            known = config.load(args.env)
+        args, known = self.args, self._known
         access = _known_access(known) if known and known.with_role(backup.ROLE) else Access("", "")
         if args.source and args.source != access.destination:
             access = Access(args.source, access.password_file)
@@ -224,7 +255,7 @@ def _known_access(cluster: Cluster) -> Access:
         with tempfile.NamedTemporaryFile("w", suffix=".crt", delete=False) as file:
             file.write(own["ca"])
         files["ca_file"] = file.name
-    return Access(own["destination"], host_key=own["host_key"], **backup.s3_options(cluster), **files)
+    return Access(backup.destination(cluster.settings), host_key=own["host_key"], **backup.s3_options(cluster), **files)
 
 
 def _topology_file(env: str) -> Path:

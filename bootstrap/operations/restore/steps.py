@@ -5,9 +5,10 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 
-from bootstrap.backups import service
+from bootstrap.backups import own_folder, service
 from bootstrap.backups.source import Contents
 from bootstrap.base.errors import BusyError
 from bootstrap.operations.restore import applications, bare
@@ -26,6 +27,7 @@ class Restoration(Context):
 
     restores = True
     newest = False  # databases get their newest saved state
+    to_send: Path | None = None  # a folder of this computer with the backups, if the topology has no destination
 
     def __init__(
         self, plan: Plan, progress: Callable[..., None], contents: Contents, given: Mapping[str, bytes]
@@ -52,11 +54,13 @@ def _state(context: Restoration, phase: RestorePhase) -> PhaseResult:
     return PhaseResult(changes={"state folder": len(shared_files.read(env))}, warnings=warnings)
 
 
-def _hold(context: Context, _phase: Phase) -> None:
+def _hold(context: Context, phase: Phase) -> None:
     # The folder is up to date by now. Its record may have been of a restore that another operator has completed.
     if context.restores and unfinished_restore.read(context.cluster.env) is None:
         raise bare.in_use(context.cluster.env, ["another run has completed the restore"])
     service.hold(context)
+    if isinstance(context, Restoration) and context.to_send:
+        own_folder.send(context, context.to_send, lambda text: context.progress(phase.name, text))
 
 
 def _load(context: Context, phase: RestorePhase) -> PhaseResult:

@@ -74,6 +74,7 @@ class Whole(Proposal):
         self.cluster = new_hosts.record(written, report, anew=contents.release_anew)
         context = Restoration(plan.make(self.cluster), report.progress, contents, request.given(self.cluster))
         context.newest = self._newest
+        context.to_send = request.local_folder if backup.is_own(self.cluster) else None
         outcome = run_operation(context, self.phases(), report)
         if unfinished_restore.read(request.env):
             self.failed = "not restored yet; the same command continues"
@@ -124,7 +125,9 @@ def _effects(
         for app, host in request.source.data_hosts(chosen).items()
         if host not in agents
     ]
-    if (own := backup.destination(cluster.settings)) != request.source.access.destination:
+    if backup.is_own(cluster) and request.local_folder:
+        lines.append(f"copies the backups in {request.local_folder} to the admin node")
+    elif (own := backup.destination(cluster.settings)) != request.source.access.destination:
         lines.append(f"the admin node loads from the topology's destination, which must have this backup too: {own}")
     lines.append("starts all applications and jobs: no old machine may run, or ever start again")
     return lines

@@ -89,7 +89,7 @@ def _obstacles(plan: Plan) -> dict[str, str]:
     found = {
         name: f"you supply it: write the new value to {folder / name}, then run bootstrap cluster" for name in given
     }
-    if backup.PASSWORD in found:
+    if backup.PASSWORD in found and not backup.is_own(cluster):
         found[backup.PASSWORD] = (
             f"the destination must know the new password first: see {paths.doc('operate/backup.md')}"
         )

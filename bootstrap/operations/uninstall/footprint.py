@@ -44,6 +44,7 @@ def order(cluster: Cluster, *, data: bool = False, backups: bool = False) -> Ord
         folders=[folder for name, row in rows.items() for folder in _folders(name, row, settings)],
         kept=[
             *_kept("data", "", table()["platform"], settings, delete=data),
+            *_kept("backups", "", table()["platform"], settings, delete=backups),
             *(each for name, row in rows.items() for each in _kept("data", name, row, settings, delete=data)),
             *(each for name, row in rows.items() for each in _kept("backups", name, row, settings, delete=backups)),
         ],
@@ -106,7 +107,9 @@ def _kept(kind: str, name: str, row: Mapping[str, Any], settings: Mapping[str, A
     places: dict[str, list[str]] = {}
     for pattern in expanded(row.get(kind, ())):
         setting, _, entry = pattern.partition("/")
-        if not setting:
+        if not setting and kind == "backups":  # the entries of a repository
+            places.setdefault(posixpath.dirname(pattern), []).append(posixpath.basename(pattern))
+        elif not setting:
             places[pattern] = []
         elif folder := _absolute(component_settings.at(settings[name], setting)):
             places.setdefault(folder, []).append(entry)

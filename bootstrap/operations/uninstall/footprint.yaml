@@ -34,6 +34,7 @@ platform:
     - /run/utopia-{packages,states.urgent}
   users: [elasticsearch-exporter, haproxy-admin, log-shipper, utopia-console, utopia-exporter, utopia-scheduler]
   data: [/var/lib/utopia-data]
+  backups: ["/var/lib/utopia-own-backups/{config,data,index,keys,locks,snapshots,wal,damaged,.incoming}"]
 
 components:
   salt:  # `bootstrap` installs it

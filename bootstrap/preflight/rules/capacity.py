@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from bootstrap.preflight.facts import GIB, MIB, Place
 from bootstrap.preflight.finding import HostFinding
 from bootstrap.preflight.subject import Subject
-from bootstrap.topology import engines, parts
+from bootstrap.topology import backup, engines, parts
 
 LAB_GIB = 0.25  # per file system: local machines write little and share the disk of their host
 KEPT_GIB = 1  # for a node that is set up, because it has already used part of the space
@@ -18,8 +18,9 @@ def memory(subject: Subject) -> Iterator[HostFinding]:
     found, wanted = subject.facts.memory // MIB, subject.needs.memory
     if not subject.lab and found < wanted:
         boxed = _is_boxed(subject)
+        is_by_backups = subject.trusts_us and found >= wanted - _of_default_backups(subject)
         # Older releases gave each of Vagrant's machines 2048 MiB. Those must keep working.
-        yield (subject.warning if boxed and subject.trusts_us else subject.error)(
+        yield (subject.warning if is_by_backups or (boxed and subject.trusts_us) else subject.error)(
             f"{found} MiB of memory",
             f"{wanted} MiB for {', '.join(subject.node.roles) or 'the host baseline'}",
             "the kernel kills services when it runs out of memory",
@@ -27,6 +28,12 @@ def memory(subject: Subject) -> Iterator[HostFinding]:
             if boxed
             else "add memory, move a role to another node, or offer less to tasks (resources: {mem: ...})",
         )
+
+
+def _of_default_backups(subject: Subject) -> int:
+    """Return the memory for backups that no one has asked for. They must not stop the upgrade of a running host."""
+    is_default = backup.ROLE in subject.node.roles and backup.is_own(subject.cluster)
+    return subject.cluster.roles[backup.ROLE].requires.memory if is_default else 0
 
 
 def disk_room(subject: Subject) -> Iterator[HostFinding]:
@@ -37,7 +44,8 @@ def disk_room(subject: Subject) -> Iterator[HostFinding]:
         if place is not None:
             _, before, total = systems.get(place.device, (place, [], 0.0))
             systems[place.device] = (place, [*before, path], total + size)
-    settled = set(subject.node.roles) <= subject.owned and subject.trusts_us
+    unasked = {backup.ROLE} if _of_default_backups(subject) else set()
+    settled = set(subject.node.roles) - unasked <= subject.owned and subject.trusts_us
     for place, paths, asked in systems.values():
         wanted = min(asked, LAB_GIB if subject.lab else KEPT_GIB if settled else asked)
         if place.free < wanted * GIB:

@@ -8,7 +8,7 @@ from pathlib import PurePosixPath
 from typing import Any
 
 from bootstrap.base import paths
-from bootstrap.topology.backup import COMPONENT, CONFIG, FOLDER
+from bootstrap.topology.backup import COMPONENT, CONFIG, FOLDER, OWN_FOLDER, OWN_MACHINES
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding, unknown
 from services.backup import settings as service
@@ -20,6 +20,7 @@ _KEYS = ("settings", COMPONENT)
 _IN_USE = (
     *("/bin", "/boot", "/dev", "/etc", "/lib", "/proc", "/run", "/sbin", "/sys", "/usr", "/var/cache", "/var/log"),
     *("/opt/saltstack", "/opt/utopia", "/srv/utopia", "/var/lib/docker", "/var/lib/utopia", CONFIG, FOLDER),
+    OWN_FOLDER,
 )
 _SHARED = ("/home", "/root", "/tmp", "/var/tmp")  # noqa: S108 - a folder in them is allowed
 _AMAZON = re.compile(r"(?:.+\.)?s3(?:-fips)?(?:\.dualstack)?[.-]([a-z]{2}(?:-[a-z]+)+-[0-9]+)\.amazonaws\.com(?:\.cn)?")
@@ -35,6 +36,7 @@ def settings(draft: Draft) -> Iterator[FileFinding]:
         key: problem
         for key in ("destination", "every", "host_key", *destination.S3_OPTIONS)
         if isinstance(value := given.get(key), str) and (value or key == "every")
+        if (key, value) != ("destination", OWN_MACHINES)
         if (problem := service.problem(key, value))
     }
     for key, problem in wrong.items():  # no value is shown: a destination may contain a password
@@ -47,7 +49,9 @@ def settings(draft: Draft) -> Iterator[FileFinding]:
         message = "without effect: no node has the role elasticsearch"
         yield draft.finding((*_KEYS, "log_index"), True, message, "remove it", severity="warning")
     text = given.get("destination", "")
-    if text == "" and given.keys() - {"destination"}:
+    if text == OWN_MACHINES or (text == "" and draft.production):
+        yield from _unused(draft, "folder", given)
+    elif text == "" and given.keys() - {"destination"}:
         message, fix = "without effect: there is no destination, so no backup is taken", "add destination: ..."
         yield draft.finding(_KEYS, None, message, fix, severity="warning")
     elif text and isinstance(text, str) and "destination" not in wrong:
@@ -64,14 +68,18 @@ def _keep(draft: Draft, keep: Any) -> Iterator[FileFinding]:
             yield draft.finding(keys, value, "is out of range", f"write {known[key][0]} to {known[key][1]}")
 
 
+def _unused(draft: Draft, used: str, given: Mapping[str, Any]) -> Iterator[FileFinding]:
+    for key, kind in _ONLY_FOR.items():
+        if given.get(key) and used != kind:
+            message = f"without effect: it is for a destination that starts with {kind}:"
+            yield draft.finding((*_KEYS, key), None, message, "remove it", severity="warning")
+
+
 def _place(draft: Draft, place: destination.Destination, given: Mapping[str, Any]) -> Iterator[FileFinding]:
     if place.kind == "sftp" and not given.get("host_key"):
         fix = "add the line of the server's /etc/ssh/ssh_host_ed25519_key.pub"
         yield draft.finding((*_KEYS, "host_key"), None, "is missing, so the SFTP server cannot be verified", fix)
-    for key, kind in _ONLY_FOR.items():
-        if given.get(key) and place.kind != kind:
-            message = f"without effect: it is for a destination that starts with {kind}:"
-            yield draft.finding((*_KEYS, key), None, message, "remove it", severity="warning")
+    yield from _unused(draft, place.kind, given)
     named = _AMAZON.fullmatch(place.host.lower())  # other providers' hosts need not contain the region's name
     if named and given.get("region") and given["region"] != named[1]:
         message, fix = f"contradicts the destination, which is in {named[1]}", "remove it, or correct the destination"

@@ -95,14 +95,14 @@ def _fix(key: str, wanted: type, value: object) -> str:
 
 def production(draft: Draft) -> Iterator[FileFinding]:
     """Report disposable machines in production."""
-    if draft.production and draft.driver == "ssh" and is_lab(draft.driver, draft.driver_settings):
+    if draft.refuses_lab and draft.driver == "ssh" and is_lab(draft.driver, draft.driver_settings):
         yield draft.finding(
             ("driver", "lab"),
             True,
             "hosts that share a kernel are for the lab, and production is true",
             "remove it",
         )
-    if draft.production and draft.driver in CREATING_DRIVERS:
+    if draft.refuses_lab and draft.driver in CREATING_DRIVERS:
         yield draft.finding(
             ("driver", "name"),
             draft.driver,

@@ -133,7 +133,7 @@ def _component(draft: Draft, component: str, values: Mapping[str, Any]) -> Itera
             yield draft.finding(keys, value, f"the component {component} has no settings", "remove it")
         elif key not in defaults:
             yield unknown(draft.file, keys, str(key), map(str, defaults), kind="setting", of=component)
-        elif draft.production and str(key).startswith(LAB_ONLY):
+        elif draft.refuses_lab and str(key).startswith(LAB_ONLY):
             yield draft.finding(keys, value, f"{dotted} is for the lab, and production is true", "remove it")
         elif dotted in CHOICES and value not in CHOICES[dotted]:
             yield draft.finding(keys, value, f"{dotted} has no such choice", f"write {' or '.join(CHOICES[dotted])}")

@@ -71,8 +71,7 @@ nodes:
 #   settings:
 #     zookeeper: {heap: 2g}
 #
-# Production needs a backup of the whole platform (docs/operate/backup.md). One setting turns it on:
+# Backups stay on these machines until you name a destination (docs/operate/backup.md):
 #     utopia-backup: {destination: "s3:https://s3.example.com/backups/prod"}
-# Before the next run, put its password into secrets/given-backup-password of the state folder, and the keys for S3
-# into secrets/given-backup-s3. Keep a copy of both somewhere else.
+# Before the next run, put the keys for S3 into secrets/given-backup-s3 of the state folder.
 settings: {}

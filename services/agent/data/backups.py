@@ -7,6 +7,8 @@
     POST /wal?after=ID&flush=1  confirms a database's WAL up to ID, and sends the next (data/archive.py)
     GET  /recovery              {"name"} of the archived state that the folder has yet to recover
 
+data/own_backups.py answers those below /v1/backups/own.
+
 Answers are chunked, so that the service notices a broken connection. As in moves.py, slow work sends spaces, and
 ends with 200 and {"error"} if it fails.
 """
@@ -22,7 +24,7 @@ from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from urllib.parse import parse_qs
 
-from services.agent.data import archive, folders, layout, live, loss, moves, prepare
+from services.agent.data import archive, folders, layout, live, loss, moves, own_backups, prepare
 
 PATH = "/v1/backups"
 SILENT_SECONDS = 600.0  # the service reads no faster than its destination takes the bytes
@@ -44,6 +46,10 @@ def answer(
     used: Callable[[folders.Folder], bool] = lambda _folder: False,
 ) -> bool:
     """Answer the request. Return False if it is none of the above. Raise OSError."""
+    if http.path.startswith(own_backups.PATH) and own_backups.answer(
+        http, own_backups.Repository(root.with_name(own_backups.NAME))
+    ):
+        return True
     found = _REQUEST.fullmatch(http.path)
     folder = folders.named(root, found[1]) if found else None
     if found is None or folder is None:

@@ -44,7 +44,7 @@ class Agents:
             raise PartError(f"no access to the agents: {error}", "run `bootstrap cluster`") from error
         self.stop = threading.Event()
 
-    def ask(self, method: str, host: str, path: str, body: Iterable[bytes] | None = None) -> Json:
+    def ask(self, method: str, host: str, path: str, body: Iterable[bytes] | bytes | None = None) -> Json:
         """Return the answer of a host, which has time as long as it works. Errors of `body` are passed on."""
         try:
             document: Json = json.loads(b"".join(self.read(method, host, path, body)))
@@ -54,7 +54,7 @@ class Agents:
             raise AgentError(host, document["error"], document.get("output", ""))
         return document
 
-    def read(self, method: str, host: str, path: str, body: Iterable[bytes] | None = None) -> Iterator[bytes]:
+    def read(self, method: str, host: str, path: str, body: Iterable[bytes] | bytes | None = None) -> Iterator[bytes]:
         """Yield the blocks of an answer."""
         if host not in self.urls:
             raise AgentError(host, "it is no agent of this environment")

@@ -139,12 +139,16 @@ class Run:
 
 @dataclass(frozen=True, slots=True)
 class Restic:
-    """restic for one destination. `locks`: open files of ours that it keeps, so that they outlast our death."""
+    """restic for one destination. `locks`: open files of ours that it keeps, so that they outlast our death.
+
+    `bound` raises FullError if the repository may not grow by so many bytes.
+    """
 
     access: Access
     cache: Path | None = None
     locks: tuple[int, ...] = ()
     observer: _Observer | None = None
+    bound: Callable[[int], None] | None = None
 
     @contextlib.contextmanager
     def start(self, *arguments: str, stdin: int | IO[bytes] = subprocess.DEVNULL) -> Iterator[Run]:
@@ -211,7 +215,7 @@ class Restic:
         with self.start(*_backup(tags), stdin=subprocess.PIPE) as run:
             pipe = run.process.stdin
             assert pipe  # noqa: S101 - a pipe
-            is_sent = all(_send(pipe, block) for block in blocks)
+            is_sent = all(_send(pipe, self._fitting(block)) for block in blocks)
             with contextlib.suppress(BrokenPipeError):  # `output` reports why
                 pipe.close()
             printed = run.output(_LAST_UPLOADS_SECONDS)
@@ -229,6 +233,8 @@ class Restic:
         """Store all of an open file, or nothing."""
         file.flush()
         os.lseek(file.fileno(), 0, os.SEEK_SET)  # `seek` may only move within Python's buffer
+        if self.bound:
+            self.bound(os.fstat(file.fileno()).st_size)
         with self.start(*_backup(tags), *options, stdin=file) as run:
             self._stored(run.output(_LAST_UPLOADS_SECONDS + os.fstat(file.fileno()).st_size / _SLOWEST_UPLOAD))
 
@@ -258,6 +264,11 @@ class Restic:
         if place.kind == "folder":
             _remove_unused_keys(Path(place.path))
         self.run("init")
+
+    def _fitting(self, block: bytes) -> bytes:
+        if self.bound:
+            self.bound(len(block))
+        return block
 
     def _stored(self, printed: bytes) -> tuple[str, int]:
         snapshot, added = _summary(printed)

@@ -1,0 +1,1 @@
+"""Backups on the environment's own machines, until it has a destination."""
