@@ -2,7 +2,7 @@
 # An argument without a help text needs an entry here, for its command or for one above it.
 bootstrap artifacts: See docs/operate/network.md.
 bootstrap backup: >-
-  Without a destination, and with `--only elasticsearch`, it works on snapshots of the log index. See docs/operate/backup.md.
+  In an environment without backups, and with `--only elasticsearch`, it works on snapshots of the log index. See docs/operate/backup.md.
 bootstrap cluster: See docs/operate/changes.md.
 bootstrap completion SHELL: Your shell.
 bootstrap destroy: It finds them by their label and touches nothing else.
@@ -20,7 +20,7 @@ bootstrap init --network: Required if there is no such network.
 bootstrap init --provider: If `init` asks questions, it also asks for the log shipper.
 bootstrap init --host-key: Also for jump hosts.
 bootstrap node: Instances start elsewhere first. See docs/operate/nodes.md.
-bootstrap restore: With a destination, and without `--part` or `--only`, it restores the whole platform. See docs/operate/backup.md.
+bootstrap restore: In an environment with backups, and without `--part` or `--only`, it restores the whole platform. See docs/operate/backup.md.
 bootstrap ssh: It verifies the host key.
 bootstrap ssh NODE: The name of the node.
 bootstrap status: It answers within 3 seconds, or 10 if a service is late.

@@ -13,7 +13,7 @@ from bootstrap.operations import LATEST
 if TYPE_CHECKING:
     from bootstrap.backups import Restored
 
-HELP = "Restore the platform or a part of it from a backup; without a destination, missing log indices"
+HELP = "Restore the platform or a part of it from a backup, or missing log indices"
 _BY_ADMIN = ("zookeeper", "images", "logs")  # parts that the admin node reads from its own destination
 _OF_DESTINATION = {
     "source": "--from",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -34,6 +35,8 @@ LATE = ARCHIVE | {"lag": 300, "late": True}
         ({"newest": NEWEST | {"missing": [f"data shop/{n}: exit 1" for n in "abcde"]}}, False, "c: exit 1; and 2 more"),
         ({"newest": NEWEST | dict.fromkeys(("missing", "without_copy"), ("data a/b: gone",))}, True, "lacks data a/b"),
         ({"damage": "a pack is gone", "retention": "damaged"}, True, "backups may not restore: a pack is gone"),
+        ({"of_own": ["the second copy is late"]}, True, "the second copy is late"),
+        ({"stay": "/var/lib/own"}, False, "the earlier ones stay in /var/lib/own"),
         ({"unread": "cannot reach it"}, False, "not read back for a month: cannot reach it"),
         ({"retention": "locked"}, False, "old backups were not removed: locked"),
         ({"archives": {"a/b": ARCHIVE}}, False, "every 6h"),
@@ -49,11 +52,28 @@ def test_rows(tmp_path: Path, differs: dict[str, Any], wrong: bool, text: str) -
     assert all(row.next_step for row in rows if row.wrong)
 
 
-def test_only_production_without_a_destination_gets_a_notice(tmp_path: Path) -> None:
-    (notice,) = backup.unconfigured(View(config.load("prod")))
-    assert "not configured: set utopia-backup.destination" in notice.text
-    assert backup.unconfigured(View(config.load("local"))) == []
-    assert backup.unconfigured(View(config.load(with_backup(tmp_path)))) == []
+@pytest.mark.parametrize(
+    ("destination", "admin_is_the_agent", "labels", "is_problem"),
+    [
+        ("", True, {}, True),
+        ("", True, {"UTOPIA_PREVIEW": "pr-1"}, False),
+        ("", False, {}, False),
+        ("own-machines", True, {}, False),
+        ("/mnt/backup", True, {}, False),
+    ],
+)
+def test_data_beside_its_only_backups_is_a_problem(monkeypatch, destination, admin_is_the_agent, labels, is_problem):
+    cluster = config.load("prod")
+    if admin_is_the_agent:
+        (admin,) = cluster.with_role("admin")
+        cluster = replace(cluster, nodes=(replace(admin, roles=(*admin.roles, "mesos-agent")),))
+    cluster = replace(cluster, settings={"utopia-backup": {"destination": destination}})
+    volumes = [{"hostPath": "/var/lib/utopia-data/shop/db"}]
+    apps = [{"id": "/hello"}, {"id": "/shop/db", "container": {"volumes": volumes}, "labels": labels}]
+    monkeypatch.setattr(backup.marathon, "applications", lambda _view: apps)
+    monkeypatch.setattr(backup, "ask", lambda _view: WELL)
+    wrong = [row for row in backup.check(View(cluster, logins={backup.SECRET: ("operator", "")})) if row.wrong]
+    assert ["the data of shop/db has no copy outside" in row.detail for row in wrong] == [True] * is_problem
 
 
 def test_a_destination_that_no_run_has_applied_is_a_problem(tmp_path: Path) -> None:
