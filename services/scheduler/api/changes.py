@@ -14,6 +14,7 @@ from services.scheduler.definitions.errors import InvalidDefinition, not_valid
 from services.scheduler.definitions.group import Group
 from services.scheduler.definitions.parse import Policy
 from services.scheduler.definitions.paths import below, chain
+from services.scheduler.policy import writers
 
 Change = Callable[[Group, str], Group]
 
@@ -98,6 +99,7 @@ class Changes:
             if former is not None:
                 return _placed(root, update.follow(old, former, version, self._policy), version)
             new = update.app(old, document, partial=partial, version=version, policy=self._policy, root=root)
+            writers.refuse_more(old, new)
             return _placed(root, new, version)
 
         return change
@@ -133,6 +135,9 @@ class Changes:
 
         def change(root: Group, version: str) -> Group:
             made = group_update.apply(document, root, version=version, base=group_id, policy=self._policy)
+            known = root.all_apps()
+            for app_id, app in made.all_apps().items():
+                writers.refuse_more(known.get(app_id), app)
             return self.with_ports(made, root)
 
         return change
@@ -221,7 +226,9 @@ class Changes:
         return _placed(root, self._parsed(root, version, document, app_id), version, new=True)
 
     def _parsed(self, root: Group, version: str, document: Any, app_id: str | None) -> App:
-        return parse.app(document, version=version, policy=self._policy, app_id=app_id, root=root)
+        app = parse.app(document, version=version, policy=self._policy, app_id=app_id, root=root)
+        writers.refuse_more(None, app)
+        return app
 
     def _check_number(self, root: Group, before: Group) -> None:
         number = len(root.all_apps())
