@@ -1,4 +1,4 @@
-"""Run Redis with its append-only file, which is written to the disk every second."""
+"""Run Redis with its append-only file. A write is on the disk before its answer, except in a cache."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from typing import BinaryIO
 
 from .content import Content
 from .engine import LIVE, Engine, FailedError, Words, answers, output_of, run
+from .health.probe import PROTECTED
 from .imports import redis_snapshot
 
 _BASE = "appendonly.aof.1.base.rdb"
@@ -29,6 +30,7 @@ class Redis(Engine):
             "unixsocket": place / "socket",
             "requirepass": self.password,
             "appendonly": "yes",
+            "appendfsync": "everysec" if self.evicts or PROTECTED.exists() else "always",
             "save": '""',
             "repl-diskless-sync-delay": 0,
             "maxmemory": f"{self.memory // 2}mb",  # a snapshot can need as much again

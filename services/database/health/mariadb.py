@@ -68,11 +68,6 @@ class MariaDBProbe(Probe):
     def allow_writes(self) -> None:
         _rows(_ADMIN, "SET GLOBAL read_only = 0, GLOBAL tx_read_only = 0")
 
-    def protect(self, *, full: bool) -> None:
-        """The next probe changes the server that runs."""
-        if full:
-            PROTECTED.touch()
-
 
 def _rows(client: Words, sql: str) -> list[list[str]]:
     words = [*client, "--batch", "--skip-column-names", "--default-character-set=utf8mb4"]

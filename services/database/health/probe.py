@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import ClassVar
 
 MEMORY = Path("/dev/shm")  # noqa: S108 - the container's own, and writable while its disk is full
-PROTECTED = MEMORY / "database-full"  # while it exists, MariaDB starts read-only
+PROTECTED = MEMORY / "database-full"  # while it exists, MariaDB starts read-only, and Redis syncs every second
 PATIENCE = 300  # s. A hanging server keeps the session of each probe that gives up
 SLOW = 1  # s
 
@@ -71,5 +71,7 @@ class Probe(ABC):
     def allow_writes(self) -> None:
         """Undo the settings that make the server read-only."""
 
-    def protect(self, *, full: bool) -> None:  # noqa: B027 - Redis survives a failed write
-        """Prepare the server for a full disk, or end that state. Do not wait for the server."""
+    def protect(self, *, full: bool) -> None:
+        """Prepare the server for a full disk, or end that state. Do not wait for it: the next probe changes it."""
+        if full:
+            PROTECTED.touch()

@@ -8,7 +8,7 @@ import socket
 from io import BufferedReader
 from typing import Any, ClassVar
 
-from .probe import PATIENCE, Cause, Probe, RefusedError, Sample
+from .probe import PATIENCE, PROTECTED, Cause, Probe, RefusedError, Sample
 
 _CLIENTS, _MEMORY = "MAXCLIENTS", "OOM"
 _NEARLY = 0.98  # of its memory. The buffers of a rejected client are freed, so a small write fits again
@@ -35,13 +35,19 @@ class RedisProbe(Probe):
         return Sample(int(info["connected_clients"]) - 1, int(info["maxclients"]), slow)
 
     def connect(self) -> None:
-        self._ask("DBSIZE")
+        """With `appendfsync always`, a failed write would end the server, and readers would lose it."""
+        PROTECTED.touch()
+        self._ask("CONFIG SET appendfsync everysec", "DBSIZE")
 
     def commit(self) -> None:
         """With XX, a write passes all of the server's checks, and creates no key."""
         _, text = self._ask(f"SET utopia-health-{secrets.token_hex(16)} 1 XX", "INFO memory keyspace")
         info = _fields(text)
         policy = info["maxmemory_policy"]
+        if PROTECTED.exists():
+            if policy == "noeviction":
+                self._ask("CONFIG SET appendfsync always")
+            PROTECTED.unlink()
         evicts = policy.startswith("allkeys") or (policy != "noeviction" and re.search(r",expires=[1-9]", text))
         used = int(info["used_memory"]) - int(info["mem_not_counted_for_evict"])
         if not evicts and 0 < _NEARLY * int(info["maxmemory"]) < used:

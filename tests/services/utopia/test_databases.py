@@ -193,3 +193,4 @@ def test_eviction(database, evict, policy):
     database.set(evict=evict)
     with database.running():
         assert database.ask("", "config", "get", "maxmemory-policy")[1] == policy
+        assert database.ask("", "config", "get", "appendfsync")[1] == ("everysec" if evict else "always")
