@@ -46,7 +46,7 @@ def add_downtime(parser: argparse.ArgumentParser) -> None:
 
 def add_data_loss(parser: argparse.ArgumentParser) -> None:
     """Add `--accept-data-loss`."""
-    _add_accepted(parser, "--accept-data-loss", "whose last copy of data may leave: TEAM/NAME, registry, elasticsearch")
+    _add_accepted(parser, "--accept-data-loss", "whose last copy of data may leave: TEAM/NAME, or a role")
 
 
 def _add_accepted(parser: argparse.ArgumentParser, option: str, text: str) -> None:

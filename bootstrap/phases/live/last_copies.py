@@ -1,4 +1,4 @@
-"""Find the data that would leave with nodes: `data` folders, the registry's images, and shards of the index."""
+"""Find the data that would leave with nodes: `data` folders, volumes, images, backups, and shards of the index."""
 
 from __future__ import annotations
 
@@ -14,13 +14,14 @@ from bootstrap.phases.live import index, members
 from bootstrap.phases.live.saved_copies import SavedCopies
 from bootstrap.phases.live.scheduler import Scheduler
 from bootstrap.preflight import needs
-from bootstrap.topology import backup, registry
+from bootstrap.topology import backup, component_settings, registry
 from utopia.model.names import data_folder
 
-_ROOT = shlex.quote(data_folder(""))
 # Names with a dot in front are unfinished copies. NAME@LABEL is a folder that a restore has set aside.
-_FOLDERS = f"if [ -d {_ROOT} ]; then find {_ROOT} -mindepth 2 -maxdepth 2 -type d ! -name '.*' -printf '%P\\n'; fi"
-_NAMED = 5  # indices in a message
+_FOLDERS = "-mindepth 2 -maxdepth 2 -type d ! -name '.*'"
+_VOLUMES = "-mindepth 2 -maxdepth 2 -type d ! -empty"  # Mesos names them ROLE/ID
+_REPOSITORY = "-maxdepth 1 -type f -name config"  # of restic
+_NAMED = 5  # indices or volumes in a message
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +37,7 @@ class Copy:
 def find(context: Context, nodes: Collection[str], *, shards_move: bool = False) -> list[Copy]:
     """Return the last copies on `nodes`. `shards_move`: running members of the index will hand theirs over."""
     ours = [*folders(context, nodes), *_images(context, nodes), *_shards(context, nodes, shards_move)]
-    return [*ours, *_of_own_roles(context, nodes)]
+    return [*ours, *_volumes(context, nodes), *_backups(context, nodes), *_of_own_roles(context, nodes)]
 
 
 def refusals(context: Context, copies: Collection[Copy]) -> Iterator[str]:
@@ -92,18 +93,51 @@ def folders(context: Context, nodes: Collection[str]) -> Iterator[Copy]:
     for host, app in sorted(used):
         remedy = f"utopia data move {app}" if host not in context.absent else f"start {host} again, and move it"
         yield Copy(app, f"{host} has the data of {app}", remedy, "data")
-    for host, found in context.hosts.run_all(_FOLDERS, context.present(agents), sudo=True, stdin="").items():
-        if isinstance(found, OperatorError):
-            raise found
-        if not found.ok:
-            raise UnreachableError(f"the data folders of {host} cannot be listed", where=_ROOT, lines=found.tail())
-        for name in sorted(name for name in found.out.splitlines() if (host, name) not in used):
+    for host, names in _listed(context, agents, data_folder(""), _FOLDERS).items():
+        for name in sorted(name for name in names if (host, name) not in used):
             app, _, label = name.partition("@")
             remedy = f"utopia data remove -a {app} --host {host}"
             if label:
                 yield Copy(app, f"{host} has the former folder {label} of {app}", f"{remedy} --former {label}")
             else:
                 yield Copy(app, f"{host} has data that {app} left behind", remedy)
+
+
+def _volumes(context: Context, nodes: Collection[str]) -> Iterator[Copy]:
+    """Yield the persistent volumes of the original Marathon. They outlast a switch to our scheduler."""
+    agents = [node.name for node in context.cluster.with_role(AGENT) if node.name in nodes]
+    root = f"{component_settings.of(context.cluster, AGENT)['flags']['work_dir']}/volumes/roles"
+    for host, names in _listed(context, agents, root, _VOLUMES).items():
+        if names:
+            what = f"{host} has persistent volumes in {root} ({', '.join(sorted(names)[:_NAMED])})"
+            yield Copy(marathon.ROLE, what, "no backup has them, so move them to another machine")
+
+
+def _backups(context: Context, nodes: Collection[str]) -> Iterator[Copy]:
+    """Yield the backups that a former admin node has, if its successor has none."""
+    cluster = context.cluster
+    if not (cluster.with_role(backup.ROLE) and (folder := backup.folder(cluster))):
+        return
+    admin = state_copy.admin_of(cluster)
+    found = _listed(context, sorted({admin, *nodes}), folder, _REPOSITORY)
+    if found.get(admin) == []:
+        for host in (host for host, names in found.items() if names):
+            what = f"{host} has the backups in {folder}, and {admin} has none"
+            yield Copy(backup.ROLE, what, f"mount or copy that folder to the same path on {admin}")
+
+
+def _listed(context: Context, nodes: Collection[str], folder: str, test: str) -> dict[str, list[str]]:
+    """Return the paths in a folder that pass a test of `find`, for each node that answers."""
+    root = shlex.quote(folder)
+    command = f"if [ -d {root} ]; then find -H {root} {test} -printf '%P\\n'; fi"
+    listed = {}
+    for host, found in context.hosts.run_all(command, context.present(nodes), sudo=True, stdin="").items():
+        if isinstance(found, OperatorError):
+            raise found
+        if not found.ok:
+            raise UnreachableError(f"the data of {host} cannot be listed", where=folder, lines=found.tail())
+        listed[host] = found.out.splitlines()
+    return listed
 
 
 def _shards(context: Context, nodes: Collection[str], shards_move: bool) -> Iterator[Copy]:

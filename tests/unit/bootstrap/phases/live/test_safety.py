@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 from itertools import combinations
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from samples.more_topologies import one_host
+from samples.more_topologies import one_host, with_backup
+from stand_ins.folder_nodes import FolderDisks
 
 from bootstrap.base.errors import RefusedError
-from bootstrap.base.process import Result
 from bootstrap.phases import Context
 from bootstrap.phases.live import index, last_copies, members, safety
 from bootstrap.topology import config, plan
+from utopia.model.names import data_folder
 
 PLAN = plan.make(config.load("local"))
 
@@ -57,13 +59,20 @@ def copy(name: str, state: str, node: str | None) -> dict[str, Any]:
     return {"index": name, "shard": "0", "state": state, "node": node}
 
 
+def write(context: Any, node: str, path: str) -> Path:
+    (file := Path(context.hosts.moved(node, path))).parent.mkdir(parents=True, exist_ok=True)
+    file.touch()
+    return file
+
+
 @pytest.fixture
-def context(monkeypatch: pytest.MonkeyPatch) -> Any:
+def context(monkeypatch: pytest.MonkeyPatch, tmp_path: Any) -> Any:
     made: Any = Context(PLAN, print)
     made.down, made.copies, made.damaged = set(), [], set()
     monkeypatch.setattr(safety.zookeeper_files, "findings", lambda _, nodes: (sorted(made.damaged & set(nodes)), {}))
-    found = {"agent-1": Result("agent-1", 0, "shop/db\nshop/old\n", "")}
-    made._hosts = SimpleNamespace(run_all=lambda _command, nodes, **_: {name: found[name] for name in nodes})
+    made._hosts = FolderDisks(tmp_path)
+    for app in ("shop/db", "shop/old"):
+        write(made, "agent-1", f"{data_folder(app)}/rows")
     scheduler = SimpleNamespace(with_data=lambda _hosts: [("agent-1", "shop/db")])
     monkeypatch.setattr(last_copies, "Scheduler", lambda _: scheduler)
     monkeypatch.setattr(index, "shards", lambda _: made.copies)
@@ -118,13 +127,37 @@ def test_each_last_copy_is_named_and_accepted_by_itself(context: Any) -> None:
 
 
 def test_a_former_folder_is_a_last_copy(context: Any) -> None:
-    found = {"agent-1": Result("agent-1", 0, "shop/old@before-20261226-084015\n", "")}
-    context._hosts = SimpleNamespace(run_all=lambda *_, **__: found)
+    folder = write(context, "agent-1", f"{data_folder('shop/old')}/rows").parent
+    folder.rename(f"{folder}@before-20261226-084015")
     assert reasons(context, "agent-1", for_good=True, lost=["shop/db"]) == (
         "agent-1 has the former folder before-20261226-084015 of shop/old: utopia data remove -a shop/old"
         " --host agent-1 --former before-20261226-084015, or add --accept-data-loss shop/old"
     )
     assert reasons(context, "agent-1", for_good=True, lost=["shop/db", "shop/old"]) == ""
+
+
+def test_a_persistent_volume_with_files_is_a_last_copy(context: Any) -> None:
+    work_dir, lost = PLAN.pillar["settings"]["mesos-agent"]["flags"]["work_dir"], ["shop/db", "shop/old"]
+    file = write(context, "agent-1", f"{work_dir}/volumes/roles/marathon/db#data#1/rows")
+    (line,) = reasons(context, "agent-1", for_good=True, lost=lost).splitlines()
+    assert "(marathon/db#data#1)" in line
+    assert reasons(context, "agent-1", for_good=True, lost=[*lost, line.split("--accept-data-loss ")[1]]) == ""
+    file.unlink()
+    assert reasons(context, "agent-1", for_good=True, lost=lost) == ""
+
+
+@pytest.mark.parametrize("dead", subsets("12"))
+@pytest.mark.parametrize("holders", subsets("12"))
+def test_backups_do_not_leave_with_a_former_admin_node(context, tmp_path, holders, dead):
+    names, folder = {"1": "control-1", "2": "admin-1"}, "/var/lib/backups"
+    context.cluster = config.load(with_backup(tmp_path, {"destination": folder}))
+    for each in holders:
+        write(context, names[each], f"{folder}/config")
+    context.lose({names[each]: "down" for each in dead})
+    found = reasons(context, "control-1", for_good=True)
+    assert found.endswith("on admin-1, or add --accept-data-loss backup") == (holders == ("1",) and not dead)
+    assert reasons(context, "control-1", for_good=True, lost=["backup"]) == ""
+    assert reasons(context, "control-1", for_good=False) == ""
 
 
 def test_the_scheduler_knows_the_data_of_a_dead_agent(context: Any) -> None:
