@@ -13,6 +13,7 @@ from labs.ledger import Ledger
 from labs.older_release import OlderRelease
 from labs.restore_lab import SOURCES
 
+from bootstrap.base import paths
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import backup
 from bootstrap.topology.draft import LAB_AS_PRODUCTION
@@ -26,7 +27,8 @@ FILES = f"cd {backup.OWN_FOLDER} && find . -type f ! -path '*/locks/*' ! -path '
 @pytest.fixture(scope="module")
 def env(story):
     def without_destination(document):
-        document["settings"] = {"haproxy": {"max_connections": 4000}, "utopia-links": {"closed": True}}
+        del document["settings"][backup.COMPONENT]
+        document["settings"]["utopia-links"] = {"closed": True}  # as in production, which 0.6.0 refuses on containers
 
     def set_up():
         backup_lab.write(story.folder, NAME, SUBNET, agents=2, change=without_destination)
@@ -47,8 +49,11 @@ def app(env):
 
 
 @pytest.fixture(scope="module")
-def ledger(story, app):
+def ledger(story, env, app):
     def deploy():
+        url, ca = env.run("plan", "--json").document["pillar"]["console"]["url"], paths.state_path(NAME) / "ca/ca.crt"
+        login = ("login", url, "--ca", str(ca), "--user", "operator", "--password-stdin")
+        OlderRelease("0.6.0").run("utopia", *login, typed=f"{Secrets(NAME).value('console-operator')}\n").expect()
         shutil.copytree(SOURCES / "ledger", app.folder, dirs_exist_ok=True)
         app.write(databases={"POSTGRES": POSTGRES["DATABASE_URL"]})
         for words in (["deploy"], ["database", "connect", "--", "-c", "CREATE TABLE t (n int PRIMARY KEY)"]):

@@ -4,9 +4,10 @@
     "environment": "originals",
     "node": "admin-1",
     "role_admin": true,
+    "role_backup": true,
     "role_logs": true,
     "role_monitoring": true,
-    "roles": "admin logs monitoring"
+    "roles": "admin logs monitoring backup"
   },
   "display_name": "admin-1.prod.example.com",
   "enable_process_metrics": false,

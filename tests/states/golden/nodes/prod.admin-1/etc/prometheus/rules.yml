@@ -516,7 +516,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ if gt $value 1e9 }}the log index has no complete snapshot{{ else }}the newest complete snapshot of the log index is {{ humanizeDuration $value }} old{{ end }}"
-      runbook: "bootstrap backup --env prod --list; then bootstrap backup --env prod, and check why the nightly one does not run"
+      runbook: "bootstrap backup --env prod --only elasticsearch --list; then bootstrap backup --env prod --only elasticsearch, and check why the nightly one does not run"
     expr: >-
       time() - max(elasticsearch_snapshot_taken_seconds) > 48 * 3600
       unless (max(elasticsearch_snapshot_taken_seconds) == 0 unless max(elasticsearch_snapshot_taken_seconds offset 172800s) == 0)
@@ -592,11 +592,70 @@ groups:
       and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
 - name: backup
   rules:
-  - alert: BackupNotConfigured
-    for: 25h
+  - alert: BackupOld
+    for: 1h
+    labels: {severity: critical}
+    annotations:
+      summary: "the schedule has missed two backups of the platform"
+      runbook: "bootstrap status --env prod has the reason; then bootstrap backup --env prod"
+    expr: >-
+      utopia_backup_old == 1 unless utopia_backup_held == 1
+  - alert: BackupFailed
+    for: 30m
     labels: {severity: warning}
     annotations:
-      summary: "this production environment has no backup"
-      runbook: "set utopia-backup.destination (docs/operate/backup.md), then bootstrap cluster --env prod"
+      summary: "the last backup of the platform, or its second copy, failed"
+      runbook: "bootstrap status --env prod has the reason; the schedule tries again every 15 minutes"
     expr: >-
-      vector(1)
+      utopia_backup_failed == 1
+  - alert: BackupIncomplete
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "gaps in the newest backup: {{ printf \"%.0f\" $value }}"
+      runbook: "bootstrap status --env prod names them; a restore uses earlier data for them"
+    expr: >-
+      utopia_backup_missing > 0
+  - alert: BackupDamaged
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: "the destination is damaged, so backups may not restore"
+      runbook: "bootstrap backup --env prod --repair"
+    expr: >-
+      utopia_backup_damaged == 1
+  - alert: BackupHeld
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: "a restore is unfinished, so no backup is taken"
+      runbook: "run the command of the restore again"
+    expr: >-
+      utopia_backup_held == 1 unless on () last_over_time(utopia_operation_running[5m]) == 1
+  - alert: BackupsPileUp
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: "old backups could not be removed"
+      runbook: "bootstrap status --env prod has the reason"
+    expr: >-
+      utopia_backup_retention_failed == 1
+  - alert: DatabaseArchiveLags
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: "the writes of {{ $labels.database }} have not reached the destination of backups for over 3 minutes"
+      runbook: "bootstrap status --env prod has the reason"
+      routine: an operation can cause this
+    expr: >-
+      (utopia_backup_archive_lag_seconds > 180) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (utopia_backup_archive_lag_seconds > 180) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="DatabaseArchiveLags",alertstate="firing"}
+      or count_over_time((0 * (utopia_backup_archive_lag_seconds > 180) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+  - alert: DatabaseArchiveGap
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: "WAL of {{ $labels.database }} was lost, so some times cannot be recovered"
+      runbook: "utopia database backups -a TEAM/NAME shows them; check the destination, and the free space of its host"
+    expr: >-
+      utopia_backup_archive_gap == 1
