@@ -8,6 +8,7 @@
     GET /v1/cpu?task=ID&task=ID          {"tasks": {ID: {"seconds", "at"}}}, for autoscaling
     GET /v1/databases?of=TEAM/NAME:TASK  {"databases": {...}}; see data/database_reports.py
     GET /v1/written?task=ID&skip=NAME    {"tasks": {...}}; see data/written_files.py
+    GET /v1/kept/TEAM/NAME[/ID]          see kept/requests.py
     POST /v1/exec                        101 and a session (exec/session.py, exec/forward.py), or {"reason", "error"}
 
 A console logs in with the certificate of its node. So an agent learns nothing with which it could log in at another.
@@ -20,7 +21,9 @@ import argparse
 import http.client
 import io
 import json
+import os
 import re
+import shutil
 import signal
 import socket
 import ssl
@@ -46,6 +49,8 @@ from services.agent.exec.run_input import RunCommand
 from services.agent.exec.session import Session
 from services.agent.executor.docker import cpu
 from services.agent.executor.docker.client import Daemon
+from services.agent.kept import requests as kept_requests
+from services.agent.kept import store as kept_store
 from services.agent.values import Json
 
 PATH = "/v1/data"
@@ -71,6 +76,7 @@ class Settings:
     exec: bool = False
     locks: str = "/run/utopia-data"
     backups: list[str] = field(default_factory=list)
+    kept: str = str(kept_store.ROOT)
 
 
 def main() -> int:
@@ -199,6 +205,9 @@ class _Handler(BaseHTTPRequestHandler):
             tasks, skipped = (parse_qs(query).get(key, ()) for key in ("task", "skip"))
             self._answer(200, {"tasks": written_files.read(self._settings.docker_socket, tasks, skipped)})
             return
+        if kept := kept_requests.REQUEST.fullmatch(path):
+            self._kept(*kept.groups())
+            return
         if path != PATH:
             self._answer(400, {"error": f"expected {PATH}"})
             return
@@ -218,6 +227,20 @@ class _Handler(BaseHTTPRequestHandler):
         # Former folders have their own key, so that no older console takes one for the application's folder.
         former = [each for each in described if "label" in each]
         self._answer(200, {"folders": [each for each in described if "label" not in each], "former": former})
+
+    def _kept(self, app: str, entry: str | None) -> None:
+        store = kept_store.Store(Path(self._settings.kept))
+        if not entry:
+            self._answer(200, kept_requests.listed(store, self._settings.docker_socket, app))
+        elif path := kept_requests.archive(store, app, entry):
+            self.connection.settimeout(moves.SILENT_SECONDS)
+            with path.open("rb") as archive:
+                self.send_response(200)
+                self.send_header("Content-Length", str(os.fstat(archive.fileno()).st_size))
+                self.end_headers()
+                shutil.copyfileobj(archive, self.wfile)
+        else:
+            self._answer(404, {"error": "it does not keep these files, or no longer"})
 
     def _remove(self) -> None:
         folder = folders.named(Path(self._settings.root), self.path.removeprefix(f"{PATH}/"))

@@ -30,6 +30,7 @@ START_SECONDS = 30.0  # in which a container is taken to set itself up
 MOST_TASKS, MOST_ENTRIES = 32, 10_000
 MOST_FILES, MOST_CHARACTERS = 500, 50_000  # of one answer, and as many again for databases
 MOST_READ, MOST_LISTED = 2000, 200  # of one folder
+NO_FILES = "Docker's storage driver does not show the files of a container"
 _DEEPEST = 20
 _SQLITE, _SMALLEST_PAGE = b"SQLite format 3\0", 512
 _STEP, _MOST_STEPS, _LONGEST = re.compile(r"\b(WORKDIR|COPY|ADD) "), 100, 1000
@@ -52,15 +53,21 @@ def read(docker_socket: str, tasks: Collection[str], skipped: Collection[str]) -
     return found
 
 
-def _of_container(docker_socket: str, container: str, skipped: Collection[str]) -> Json:
-    inspected = call(docker_socket, "GET", f"/containers/{container}/json")
+def places_of(inspected: Json) -> dict[str, Path]:
+    """Return the host's folders that end with a container, by their path in it. Secret files are in none of them."""
     places = disk.places(inspected)
-    if "/" not in places:
-        raise OSError("Docker's storage driver does not show the files of a container")
     for mount in inspected.get("Mounts") or ():
         source = Path(mount.get("Source") or "/")
         if mount.get("RW") and source.parent.name.startswith(docker_files.STORE):
             places[mount["Destination"]] = source
+    return places
+
+
+def _of_container(docker_socket: str, container: str, skipped: Collection[str]) -> Json:
+    inspected = call(docker_socket, "GET", f"/containers/{container}/json")
+    places = places_of(inspected)
+    if "/" not in places:
+        raise OSError(NO_FILES)
     created, started = (
         datetime.fromisoformat(each).timestamp() for each in (inspected["Created"], inspected["State"]["StartedAt"])
     )
@@ -143,21 +150,24 @@ class Search:
             # The engine copies a file of the image as soon as it is opened for writing, but keeps its time.
             if not stat.S_ISREG(status.st_mode) or not status.st_size or status.st_mtime < self.created:
                 return
-            is_database = status.st_size % _SMALLEST_PAGE == 0 and _start_of(handle) == _SQLITE
+            is_sqlite = is_database(handle, status.st_size)
         finally:
             os.close(handle)
         used = max(len(self.files) / MOST_FILES, (self._characters + len(path)) / MOST_CHARACTERS)
-        if not (used < 2 if is_database else has_room and used < 1):
+        if not (used < 2 if is_sqlite else has_room and used < 1):
             self.complete = False
             return
         self._characters += len(path)
         text, is_early = os.fsencode(path).decode(errors="replace"), status.st_mtime < self.started + START_SECONDS
-        self.files.append({"path": text, "is_database": is_database, "only_at_start": is_early, "at": status.st_mtime})
+        self.files.append({"path": text, "is_database": is_sqlite, "only_at_start": is_early, "at": status.st_mtime})
 
 
-def _start_of(handle: int) -> bytes:
+def is_database(handle: int, size: int) -> bool:
+    """Return whether an open regular file of this size starts as SQLite's do. Raise OSError."""
+    if size % _SMALLEST_PAGE:
+        return False
     file = os.open(f"/proc/self/fd/{handle}", os.O_RDONLY | os.O_NONBLOCK)
     try:
-        return os.read(file, len(_SQLITE))
+        return os.read(file, len(_SQLITE)) == _SQLITE
     finally:
         os.close(file)

@@ -1,16 +1,17 @@
-"""List and delete `data` folders."""
+"""List and delete `data` folders, and hand out the files that hosts keep of ended containers."""
 
 from __future__ import annotations
 
 from aiohttp import web
 
+from services.console.api import limits
 from services.console.api.requests import CONSOLE, PERSON, app_of, audited, permit
-from services.console.data import listing, loss, removal
+from services.console.data import kept, listing, loss, removal, transfer
 from services.console.errors import ConsoleError, Exit, unchanged
 from services.console.explain import situation
 from services.console.records import folders
 
-ACTION = "remove data"  # no CI token has it
+ACTION, RESCUE = "remove data", "rescue data"  # no CI token has them
 
 
 async def listed(request: web.Request) -> web.Response:
@@ -55,9 +56,37 @@ async def _accept(request: web.Request) -> web.Response:
     return web.json_response({"app": app, "host": host, "accepted": accepted, **more})
 
 
+async def _kept(request: web.Request) -> web.Response:
+    """List what the hosts keep of the application's ended containers, also after its removal."""
+    permit(request, RESCUE, request.match_info["team"])
+    return web.json_response(await kept.listed(request.app[CONSOLE].settings, app_of(request)))
+
+
+async def _rescue(request: web.Request) -> web.StreamResponse:
+    """Send the kept files of one container as a tar archive, and record the attempt."""
+    app, host, entry = app_of(request), request.match_info["host"], request.match_info["id"]
+    response = web.StreamResponse(headers={"Content-Type": "application/x-tar", "Cache-Control": "no-store"})
+    try:
+        with audited(request, RESCUE, "interrupted", app=app, host=host, container=entry[:12]):
+            permit(request, RESCUE, request.match_info["team"])
+            async with kept.archive(request.app[CONSOLE].settings, app, host, entry) as archive:
+                limits.lift(request)
+                await response.prepare(request)
+                async for part in archive.content.iter_chunked(transfer.PART):
+                    await response.write(part)
+    except ConsoleError:
+        if not response.prepared:
+            raise
+        if request.transport:  # the status is sent, so only a broken stream can show the failure
+            request.transport.close()
+    return response
+
+
 ROUTES = (
     web.get("/v1/data", listed),
     web.get("/v1/apps/{team}/{name}/data", listed),
+    web.get("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/kept", _kept),
+    web.get("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/kept/{host}/{id:[0-9a-f]+}", _rescue),
     web.post("/v1/apps/{team}/{name}/data/accept", _accept),
     web.delete("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/{host}", remove),
     web.delete("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/{host}/{former}", remove),

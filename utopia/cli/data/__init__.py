@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from utopia.base.errors import DeclinedError, Exit, UsageError, UtopiaError
 from utopia.base.sizes import byte_size
-from utopia.cli.data import backups
+from utopia.cli.data import backups, rescue
 from utopia.cli.shared.parser import common, wait_option
 from utopia.client.screen import layout
 from utopia.client.screen.output import Screen
@@ -17,14 +17,14 @@ from utopia.model import set_aside
 if TYPE_CHECKING:
     from utopia.model.definition import Application
 
-HELP = "List, move, back up, restore or delete data folders"
+HELP = "List, move, back up, restore or delete data folders, or rescue files"
 
 Json = dict[str, Any]
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
-    """Add the actions: `list`, `move`, `backup`, `backups`, `restore`, `accept` and `remove`."""
-    actions = parser.add_subparsers(required=True, metavar="list|move|backup|backups|restore|accept|remove")
+    """Add the actions: `list`, `move`, `backup`, `backups`, `restore`, `rescue`, `accept` and `remove`."""
+    actions = parser.add_subparsers(required=True, metavar="list|move|backup|backups|restore|rescue|accept|remove")
     listing = actions.add_parser("list", help="show the folders with host, size and state")
     listing.add_argument("--all", action="store_true", help="those of all applications of your teams")
     listing.add_argument("--host", default="", help="only on this host")
@@ -35,6 +35,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     moving.add_argument("--yes", action="store_true", help="do not ask")
     wait_option(moving)
     backups.add_actions(actions)
+    rescue.add_action(actions)
     accepting = actions.add_parser("accept", help="keep the new folder that replaces a lost one")
     text = "the application itself empties this folder: never report that again"
     accepting.add_argument("--may-be-empty", action="store_true", help=text)

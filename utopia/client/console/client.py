@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import http.client
+import io
 import json
 import re
 import socket
 import ssl
 import time
 from collections.abc import Iterator, Mapping
-from contextlib import closing, suppress
+from contextlib import closing, contextmanager, suppress
 from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
@@ -86,6 +87,22 @@ class LostError(Exception):
     """A stream ended early. Connect again."""
 
 
+class _Body(io.RawIOBase):
+    """Raises LostError, so that a reader can tell a broken connection from its own disk."""
+
+    def __init__(self, response: http.client.HTTPResponse) -> None:
+        self._response = response
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> int:
+        try:
+            return self._response.readinto(buffer)
+        except (OSError, http.client.HTTPException) as error:
+            raise LostError(_reason(error)) from error
+
+
 class Console:
     """All requests have the login of the environment. `connect` opens their sockets, for example through SSH."""
 
@@ -142,6 +159,21 @@ class Console:
             raise LostError(_reason(error)) from error
         finally:
             connection.close()
+
+    @contextmanager
+    def download(self, path: str) -> Iterator[io.BufferedIOBase]:
+        """Yield the body of an answer. Raise UtopiaError. Reading raises LostError if the connection breaks."""
+        with closing(self._patiently_connected()) as connection:
+            try:
+                response = self._answer(connection, "GET", path, None)
+                if response.status != http.client.OK:
+                    self._document(path, response, response.read())
+                if connection.sock is not None:
+                    connection.sock.settimeout(_DATA_SECONDS)
+            except (OSError, http.client.HTTPException) as error:
+                raise AwayError(self.environment, _reason(error)) from error
+            with io.BufferedReader(_Body(response)) as body:
+                yield body
 
     def upgraded(self, path: str, headers: Mapping[str, str]) -> tuple[ssl.SSLSocket, http.client.HTTPMessage]:
         """Return a connection that has switched to another protocol, and the answer's headers. Raise UtopiaError.

@@ -10,7 +10,7 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import replace
 from functools import partial
@@ -36,6 +36,7 @@ SLOW_POLL_SECONDS = 1.0
 # How long the daemon may stay silent after the container's first process exited.
 SILENT_DAEMON_SECONDS = 60.0
 _NAMING = ("MESOS_TASK_ID", "MESOS_CONTAINER_NAME", "MESOS_SANDBOX", "MARATHON_APP_ID", "MARATHON_APP_VERSION")
+_KEEPER = "services.agent.kept.main"
 _Client = subprocess.Popen[bytes] | attach.Started
 
 
@@ -59,6 +60,7 @@ class DockerTask(Task):
             stack.enter_context(data.turn(info["container"]))
             container = data.prepare(info["container"], docker, setup=setup)
             self._trees, copies = trees.place(container, docker, settings.sandbox, setup)
+            self._has_writable_trees = any(each["mode"] == "RW" for each in copies)
             container["volumes"] += copies
             self._placed = files.place(container, docker, settings, setup)
             container["volumes"] += self._placed.volumes
@@ -100,7 +102,10 @@ class DockerTask(Task):
         finally:
             self._ended.set()
             guard.dismiss()
-            trees.remove(self._trees)
+            if self._has_writable_trees:
+                self._keep_files(f"--copies={self._trees}")
+            else:
+                trees.remove(self._trees)
 
     def stop(self, grace: float) -> None:
         """Repeat until the end: the container may not have started yet, or the daemon may be restarting."""
@@ -114,8 +119,13 @@ class DockerTask(Task):
         state = self._docker.inspect()
         written = state.inspected[0].get("LogPath", "") if state else ""
         command = self._docker.command("rm", "--volumes", self._settings.container)
+        self._keep_files(then=[sys.executable, "-I", docker_log.__file__, written, *command])
+
+    def _keep_files(self, *options: str, then: Sequence[str] = ()) -> None:
+        """Keep what the container wrote, in a process that outlives this one. So no deployment waits for it."""
         subprocess.Popen(
-            [sys.executable, "-I", docker_log.__file__, written, *command],
+            [sys.executable, "-Esm", _KEEPER, *options, self._docker.socket_path, self._settings.container, *then],
+            cwd=Path(__file__).parents[4],  # has our modules
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,

@@ -1,0 +1,1 @@
+"""Keep what ended containers wrote outside `data`, for `utopia data rescue`."""

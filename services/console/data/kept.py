@@ -1,0 +1,78 @@
+"""List and read the files that hosts keep of ended containers. services/agent/kept/requests.py has the requests."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from urllib.parse import quote
+
+import aiohttp
+
+from services.console.data import agents, transfer
+from services.console.errors import ConsoleError, Exit
+from services.console.platform.marathon import short_id
+from services.console.records.documents import Json
+from services.console.settings import Settings
+
+_SHOWN = ("id", "task", "ended", "until", "kinds", "files", "bytes", "problem")
+
+
+async def listed(settings: Settings, app: str) -> Json:
+    """Return the `kept` entries, the newest first, and the `unanswered` hosts. Raise ConsoleError.
+
+    All hosts are queried, because no record says where a removed application ran.
+    """
+    found: list[Json] = []
+    unanswered: list[Json] = []
+
+    async def read(host: str) -> None:
+        try:
+            async with known.session.get(_url(known.urls[host], app), allow_redirects=False) as response:
+                await _check(response)
+                answer = await response.json()
+        except (aiohttp.ClientError, TimeoutError, ValueError) as error:
+            answer = {"kept": [], "failures": [agents.reason(error)]}
+        unanswered.extend({"host": host, "reason": each} for each in answer["failures"])
+        for each in answer["kept"]:
+            found.append({"instance": short_id(each["task"]), "host": host, **{key: each[key] for key in _SHOWN}})
+
+    async with agents.connected(settings) as known:
+        await asyncio.gather(*map(read, known.urls))
+    return {
+        "app": app,
+        "kept": sorted(found, key=lambda each: -each["ended"]),
+        "unanswered": sorted(unanswered, key=lambda each: each["host"]),
+    }
+
+
+@asynccontextmanager
+async def archive(settings: Settings, app: str, host: str, entry: str) -> AsyncIterator[aiohttp.ClientResponse]:
+    """Yield the host's answer with the tar archive of an entry. Raise ConsoleError, also if it breaks off."""
+    urls, tls = agents.access(settings, "the kept files")
+    limits = aiohttp.ClientTimeout(sock_connect=transfer.CONNECT_SECONDS, sock_read=transfer.SILENT_SECONDS)
+    steps = (f"utopia data rescue --list -a {app}",)
+    if host not in urls:
+        raise ConsoleError(f"there is no host {host}", status=Exit.INVALID, http=404, next_steps=steps)
+    try:
+        async with (
+            aiohttp.ClientSession(timeout=limits) as session,
+            session.get(_url(urls[host], app, entry), ssl=tls, allow_redirects=False) as response,
+        ):
+            await _check(response)
+            yield response
+    except (aiohttp.ClientError, TimeoutError, ValueError) as error:
+        what, cause = f"cannot read the kept files of {app} on {host}", agents.reason(error)
+        raise ConsoleError(what, status=Exit.UNREACHABLE, http=503, cause=cause, next_steps=steps) from error
+
+
+def _url(agent: str, app: str, *entry: str) -> str:
+    return "/".join((f"{agent}/v1/kept", quote(app), *entry))
+
+
+async def _check(response: aiohttp.ClientResponse) -> None:
+    """Raise ValueError unless the agent has accepted the request."""
+    if response.status == 400:
+        raise ValueError("its release keeps no files; an operator must run `bootstrap cluster`")
+    if response.status != 200:
+        raise ValueError((await response.json())["error"])
