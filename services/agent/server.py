@@ -23,7 +23,6 @@ import io
 import json
 import os
 import re
-import shutil
 import signal
 import socket
 import ssl
@@ -34,6 +33,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
+from shutil import copyfileobj
 from typing import Any
 from urllib.parse import parse_qs
 
@@ -238,7 +238,7 @@ class _Handler(BaseHTTPRequestHandler):
                 self.send_response(200)
                 self.send_header("Content-Length", str(os.fstat(archive.fileno()).st_size))
                 self.end_headers()
-                shutil.copyfileobj(archive, self.wfile)
+                copyfileobj(archive, self.wfile)
         else:
             self._answer(404, {"error": "it does not keep these files, or no longer"})
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 SECONDS = 7 * 86400
 MOST_OF_ONE = 500  # entries of an application
 OVERHEAD = 8192  # bytes of an entry's description, and of its last block
-_SHARE, _MOST_BYTES = 0.1, 50 << 30  # of the disk
+_SHARE, _LEAST_BYTES, _MOST_BYTES = 0.1, 64 << 20, 50 << 30  # of the disk
 _FREE_SHARE, _MOST_FREE = 0.05, 5 << 30
 _FEW, _NEAR_EMPTY, _BRIEF_SECONDS = 5, 1 << 20, 300
 
@@ -45,13 +45,14 @@ def used(entries: Iterable[Entry]) -> int:
 
 def limit(total: int, free: int, held: int) -> int:
     """Return the bytes that all entries may have on a disk. They have `held` now, and yield to other files."""
-    return max(0, int(min(total * _SHARE, _MOST_BYTES, held + free - _reserve(total))))
+    least = min(_LEAST_BYTES, (held + free) * _SHARE)  # also an almost full disk records what it could not keep
+    return int(min(total * _SHARE, _MOST_BYTES, max(least, held + free - _reserve(total))))
 
 
 def allowance(entries: Sequence[Entry], new: Entry, total: int, free: int) -> int:
     """Return the bytes for a new entry. It gets a part of its files rather than more than its share."""
     most = limit(total, free, used(entries))
-    size = max(0, min(most // 2, free - _reserve(total) // 2))  # it is written before others go
+    size = min(most // 2, max(free // 10, free - _reserve(total) // 2))  # it is written before others go
     while size and (tried := replace(new, bytes=size)) in surplus([*entries, tried], most, new.ended):
         size = size * 3 // 4
     return size

@@ -22,14 +22,18 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(prog="agent-keep", description="keep what ended containers wrote")
     parser.add_argument("--root", type=Path, default=ROOT, help="the folder of the kept files")
     parser.add_argument("--copies", type=Path, help="then delete this folder with the container's copies of `files`")
-    parser.add_argument("socket", help="Docker's socket")
+    parser.add_argument("socket", help="Docker's socket; an empty text only expires")
     parser.add_argument("container", nargs="?", help="its name")
     parser.add_argument("command", nargs=argparse.REMAINDER, help="then run this, also after a failure")
     args = parser.parse_args(arguments)
     syslog.openlog("utopia-kept")
     store, socket = Store(args.root), args.socket.removeprefix("unix://")
     if not args.container:
-        return 0 if _sweep(store, socket) else 1
+        try:
+            return 0 if _sweep(store, socket) else 1
+        except OSError as error:
+            print(f"cannot update the kept files in {store.root}: {error}", file=sys.stderr)
+            return 1
     is_kept = _keep(store, socket, args.container)
     if is_kept:
         trees.remove(args.copies)
@@ -39,10 +43,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
 
 def _sweep(store: Store, socket: str) -> bool:
-    """Expire first, which needs no Docker."""
+    """Expire first, which needs no Docker. Return whether all containers are kept. Raise OSError."""
     with store.locked():
         containers.expire(store)
-    if not Path(socket).exists():  # Docker is stopped, and removes nothing
+    if not socket:
         return True
     seen, ended = list(store.seen.iterdir()), containers.ended(socket)
     for file in seen:

@@ -64,7 +64,7 @@ async def _kept(request: web.Request) -> web.Response:
 
 async def _rescue(request: web.Request) -> web.StreamResponse:
     """Send the kept files of one container as a tar archive, and record the attempt."""
-    app, host, entry = app_of(request), request.match_info["host"], request.match_info["id"]
+    app, host, entry = app_of(request), request.match_info["host"], request.match_info["container"]
     response = web.StreamResponse(headers={"Content-Type": "application/x-tar", "Cache-Control": "no-store"})
     try:
         with audited(request, RESCUE, "interrupted", app=app, host=host, container=entry[:12]):
@@ -86,7 +86,7 @@ ROUTES = (
     web.get("/v1/data", listed),
     web.get("/v1/apps/{team}/{name}/data", listed),
     web.get("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/kept", _kept),
-    web.get("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/kept/{host}/{id:[0-9a-f]+}", _rescue),
+    web.get("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/kept/{host}/{container:[0-9a-f]+}", _rescue),
     web.post("/v1/apps/{team}/{name}/data/accept", _accept),
     web.delete("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/{host}", remove),
     web.delete("/v1/apps/{team}/{name:[a-z0-9.-]+}/data/{host}/{former}", remove),

@@ -68,6 +68,7 @@ def _fetch_all(console: Console, app: str, kept: list[Json], screen: Screen) -> 
             try:
                 with screen.work(f"fetching instance {each['instance']}"), console.download(path) as archive:
                     each["renamed"] = unpacking.unpack(archive, folder, each["files"])
+                    archive.read()  # or the console would record an interruption
                 written += each["files"]
             except (LostError, unpacking.BrokenError, UtopiaError) as error:
                 if isinstance(error, UtopiaError) and error.status != Exit.UNREACHABLE:
