@@ -27,7 +27,7 @@ configure utopia-data:
     - template: jinja
     - makedirs: True
     - context: {{ {'flags': flags} | json }}
-{%- for unit in ['utopia-data.service', 'utopia-data.socket', 'utopia-kept.service', 'utopia-kept.timer'] %}
+{%- for unit in ['utopia-data.service', 'utopia-data.socket'] %}
 
 write the unit {{ unit }}:
   file.managed:
@@ -56,24 +56,3 @@ listen for requests about data folders:
       - units: let systemd know the socket of utopia-data
     - watch:
       - file: write the unit utopia-data.socket
-
-let systemd know the timer of utopia-kept:
-  units.reread:
-    - name: utopia-kept
-    - units: [utopia-kept.service, utopia-kept.timer]
-
-keep the files of ended containers for seven days:
-  units.running:
-    - name: utopia-kept.timer
-    - require:
-      - pkg: install mesos
-      - file: write the unit utopia-kept.service
-      - units: let systemd know the timer of utopia-kept
-    - watch:
-      - file: write the unit utopia-kept.timer
-
-repeat a failed run of utopia-kept:
-  units.retried:
-    - name: utopia-kept.service
-    - require:
-      - units: utopia-kept.timer

@@ -3,4 +3,5 @@ include:
   - mesos-agent.registries
   - mesos-agent.executor-key
   - mesos-agent.data
+  - mesos-agent.kept
   - mesos-agent.service
