@@ -19,7 +19,11 @@ from utopia.model.definition.forms import Schema, record, typed
 
 _Handler = Callable[..., Any]
 _JSON, _STREAM = "application/json", "application/x-ndjson"
-_NOT_JSON = {"/health": "text/plain", "/utopia{version}.whl": "application/octet-stream"}
+_NOT_JSON = {
+    "/health": "text/plain",
+    "/utopia{version}.whl": "application/octet-stream",
+    "/v1/apps/{team}/{name}/data/kept/{host}/{container}": "application/x-tar",
+}
 _QUERY = re.compile(r'query(?:\.get\(|\[|, )"(\w+)"')
 _BODY = re.compile(r"\bbody\(request, ([\w.]+)\)")
 _STATUS = re.compile(r"status=(20\d)(?: if \w+ else (20\d))?")

@@ -61,12 +61,12 @@ def manual_files(docs: Path) -> list[Path]:
 
 _IMAGE = paths.CHECKOUT / "packaging" / "image"
 _MESOS = paths.CHECKOUT / "packaging" / "mesos"
-_CHANNELS = paths.CHECKOUT / "utopia" / "base" / "channels.py"
+_OF_AGENTS = ("services/agent", "utopia/base/channels.py", "utopia/model/container_files")
 _SERVICES = paths.CHECKOUT / "packaging" / "services"
 _DEBIAN = (debian_system.SCRIPT, Path(debian_system.__file__), Path(apt_sources.__file__), Path(debian.__file__))
 BUILDERS: Mapping[str, Builder] = {
     "mesos": Builder(
-        _MESOS / "build.py", engine.BUILDING_PROGRAMS, (_MESOS, paths.CHECKOUT / "services" / "agent", _CHANNELS)
+        _MESOS / "build.py", engine.BUILDING_PROGRAMS, (_MESOS, *(paths.CHECKOUT / each for each in _OF_AGENTS))
     ),
     "task-image": Builder(_IMAGE / "task" / "build.py", debian_system.PROGRAMS, (_IMAGE / "task", *_DEBIAN)),
     "base-image": Builder(

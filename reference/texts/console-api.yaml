@@ -28,6 +28,7 @@ heading welcome: Logins and people
 
 # Parameters. `METHOD PATH?NAME` comes before `query NAME`, and `body MODULE.KEY` before `body KEY`.
 path code: The last part of an invitation's link.
+path container: The `id` of an entry in the list of kept files.
 path former: The name of a folder that a restore has set aside.
 path host: The name of an agent, or the first host name of a certificate.
 path name: The name of the application, account or token.
@@ -232,6 +233,10 @@ GET /v1/data: >-
   `{"folders": [{"app", "host", "bytes", "state"}], "unanswered": [{"host", "reason"}]}`. `former` lists the folders that
   restores have set aside, with a `name`.
 GET /v1/apps/{team}/{name}/data: The answer of `GET /v1/data`, for one application.
+GET /v1/apps/{team}/{name}/data/kept: >-
+  `{"app", "kept": [{"id", "instance", "task", "host", "ended", "until", "kinds", "files", "bytes", "problem"}],
+  "unanswered": [{"host", "reason"}]}`, the newest first. `problem` says why files are missing.
+GET /v1/apps/{team}/{name}/data/kept/{host}/{container}: A tar archive with as many files as the list has in `files`.
 POST /v1/apps/{team}/{name}/data/accept: >-
   `{"app", "host", "accepted"}`. `accepted` is false if the host reports no lost folder.
 DELETE /v1/apps/{team}/{name}/data/{host}: >-

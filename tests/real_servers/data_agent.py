@@ -69,6 +69,7 @@ def running(pem: Path, ca: Path) -> Iterator[Agent]:
             str(agent.root),
             locks=folder,
             backups=[BACKUP],
+            kept=str(agent.root.with_name("kept")),
         )
         try:
             data_server.serve(connection, settings)

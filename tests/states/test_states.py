@@ -152,6 +152,7 @@ REREAD |= {"/etc/utopia-console/registries.json"}  # for each lookup
 REREAD |= {"/etc/mesos/registries/config.json", "/usr/lib/utopia/docker-with-logins"}  # for each pull
 REREAD |= {"/etc/utopia-console/agents.json", "/etc/utopia-data/config.json"}  # for each request
 REREAD |= {f"/etc/systemd/system/utopia-data{kind}" for kind in (".socket", ".service")}  # not of the agent itself
+REREAD |= {f"/etc/systemd/system/utopia-kept{kind}" for kind in (".timer", ".service")}  # the same
 REREAD |= {
     "/usr/lib/utopia/docker-images",
     "/usr/lib/utopia/docker-network",

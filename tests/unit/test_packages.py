@@ -160,7 +160,7 @@ def test_the_others_use_only_the_base_the_model_and_the_client_of_utopia() -> No
     [
         ("utopia", ("utopia",)),
         ("services", ("services", "utopia")),
-        ("services/agent", ("services.agent.", "utopia.base.channels")),
+        ("services/agent", ("services.agent.", "utopia.base.channels", "utopia.model.container_files")),
         ("services/database", ("services.database.",)),
         ("services/node", ()),
     ],

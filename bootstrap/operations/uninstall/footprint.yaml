@@ -26,7 +26,7 @@ platform:
     - /usr/local/sbin/{bamboo-reload,elasticsearch-retention}
     - /var/cache/utopia
     - /var/lib/{,private/}{docker-images,edge-address,log-aggregator,log-shipper,node-proof}
-    - /var/lib/{,private/}utopia-{backup,data-seen,links,pending,router,scheduler}
+    - /var/lib/{,private/}utopia-{backup,data-seen,kept,links,pending,router,scheduler}
     - /var/log/utopia-updates.log
     - /var/tmp/utopia-salt.??????
     - /run/utopia{,-artifacts,-firewall.nft,-links,-salt-master,-salt-minion,-seals,-secrets,-states.unfinished,-waits}

@@ -63,6 +63,7 @@ ROUTES = [
     ("DELETE", APP + "/runs/{run}", "job", None),
     ("GET", f"{APP}/backups", "team", None),
     ("POST", f"{APP}/backups", "backup", None),
+    *(("GET", APP + end, "member", None) for end in ("/data/kept", "/data/kept/{host}/{container}")),
     ("POST", f"{APP}/data/accept", "member", {}),
     *(("DELETE", APP + end, "member", None) for end in ("/data/{host}", "/data/{host}/{former}")),
     ("POST", APP + "/exceptions/{rule}/request", "member", WAIVER),
