@@ -65,6 +65,7 @@ databases:                    # created by the first deployment; each variable g
   DATABASE_URL: postgres      # or mariadb, or redis
   CACHE_URL: {engine: redis, name: cache, version: 7, memory: 128, cpu: 1, evict: true}
 data: /var/lib/cart           # a folder that stays, or a list of them
+discard: /app/thumbnails.db   # may be lost when an instance ends; or a list of folders and files
 backup: ./write-dump          # runs in the instance before each backup
 uses: [db, pay/invoices]      # other applications that this one calls, as db and invoices.pay
 aliases: {my_db: db}          # more host names for them

@@ -45,6 +45,7 @@ _TEMPORARY = re.compile(r"\.?(tmp|temp)|.*[-_](tmp|temp|cache)")
 _DERIVED = re.compile(r"logs?|run|pids|(.*_)?sessions?|staticfiles|static_?root|collected_?static")
 _MADE = re.compile(r".+\.(css|[cm]?js|map|py|php|class|so|woff2?|ttf|mo|conf)")
 _ASSETS = frozenset({"static", "assets", "public", "dist", "build", ".config", ".local"})
+_PROFILES = frozenset({".config", ".mozilla"})  # a browser that renders pages keeps databases there
 _OF_SYSTEM = re.compile(r"/|/(etc|home|mnt|opt|root|srv|tmp|usr|var)|/var/(lib|tmp)|/usr/(local|share|src)")
 _SHARD = re.compile(r"[-\d]+|(?!db)[\da-f]{2}|[-\da-f]{8,}")
 _SHOWN = 3
@@ -104,15 +105,6 @@ def left_out(rest: Sequence[Folder]) -> str:
     return f"the list is cut: each restart also deletes what it wrote in {listed([each.path for each in rest])}"
 
 
-def by_urgency(files: Iterable[File]) -> list[str]:
-    """Return the paths of all files, the most urgent first and the disposable ones last."""
-    ranks = (*_KINDS, None)
-    return [
-        each.path
-        for each in sorted(files, key=lambda each: (ranks.index(kind(each)), _is_of_tool(each.path), each.path))
-    ]
-
-
 def is_plain(path: str) -> bool:
     """Return whether a path from a container may be offered for pasting into a shell or utopia.yaml."""
     return bool(re.fullmatch(r"[\w/.-]{1,100}", path, re.ASCII))
@@ -136,6 +128,20 @@ def kind(file: File) -> Kind | None:
     if is_derived or file.only_at_start or _LOG.fullmatch(name) or _MADE.fullmatch(name) or parents[:1] == ["etc"]:
         return None
     return "files"
+
+
+def is_evidence(file: File) -> bool:
+    """Return whether a file that counts is so clearly a user's work that a change may be refused for it."""
+    *parents, name = file.path.lower().strip("/").split("/")
+    is_weak = any(_TEMPORARY.fullmatch(each) or _DERIVED.fullmatch(each) or each in _PROFILES for each in parents)
+    is_made = _LOG.fullmatch(name) or _MADE.fullmatch(name) or _DERIVED.fullmatch(name.partition(".")[0])
+    return kind(file) is not None and not (file.only_at_start or is_weak or is_made)
+
+
+def without(files: Iterable[File], paths: Collection[str]) -> list[File]:
+    """Return the files outside these paths. A database's journal belongs to its file."""
+    names = ((each, (each.path, _JOURNAL.sub("", each.path))) for each in files)
+    return [each for each, own in names if not any(is_inside(name, path) for name in own for path in paths)]
 
 
 def is_asset(path: str) -> bool:

@@ -55,8 +55,9 @@ class Application:
 
     # Of messages and the reference, because the fields keep their released order. A new setting needs no entry.
     _ORDER: ClassVar[str] = """project port ports name team owner image build command entrypoint user workdir hostname
-        stop_signal health docker_check cpu memory disk instances place update data files routes edge tcp private uses
-        aliases callers config labels secrets release jobs processes backup databases autoscale environments"""
+        stop_signal health docker_check cpu memory disk instances place update data discard files routes edge tcp
+        private uses aliases callers config labels secrets release jobs processes backup databases autoscale
+        environments"""
 
     _project: ClassVar[Setting] = Setting(
         values.name,
@@ -267,6 +268,14 @@ class Application:
     )
     docker_check: bool = setting(
         values.yes, True, "Let Docker run the image's `HEALTHCHECK`, too. Only `health` has an effect.", since=(0, 6)
+    )
+    discard: tuple[str, ...] = setting(
+        container.discarded,
+        (),
+        "A folder or file outside `data` that may be lost when an instance ends, or a list of them. No change is "
+        "refused for what is in it. See docs/develop/data.md.",
+        unset="none",
+        since=(0, 7),
     )
 
     @property

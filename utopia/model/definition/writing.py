@@ -17,8 +17,8 @@ Json = Mapping[str, Any]
 
 # A new setting needs no entry, and comes last.
 _ORDER = """name team owner image build command entrypoint user workdir hostname stop_signal port ports health
-    docker_check cpu memory disk instances autoscale place update data files backup routes edge tcp private uses
-    databases aliases callers config secrets release processes jobs labels"""
+    docker_check cpu memory disk instances autoscale place update data discard files backup routes edge tcp private
+    uses databases aliases callers config secrets release processes jobs labels"""
 
 
 def text(settings: Json) -> str:

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from itertools import product
 
+from utopia.model.container_files.hidden import is_inside
 from utopia.model.definition import calls, canaries, processes
 from utopia.model.definition.application import Application
 from utopia.model.definition.items import Item
@@ -68,6 +70,9 @@ def check_container(app: Application, top: Section) -> None:
         reject("entrypoint", "[]", "`command`, too", "with `entrypoint`, the image's CMD does not apply")
     if app.more_data and app.backup and app.backup.folder:
         reject("backup.folder", app.backup.folder, "one folder in `data`", "a backup would lack the other folders")
+    for path, folder in product(app.discard, app.folders):
+        if is_inside(path, folder) or is_inside(folder, path):
+            reject("discard", path, "a path apart from `data`", f"`data` keeps {folder}")
     for prefix, part in app.parts.items():
         for name in (name for name in part.config if prefix and app.secrets.get(name) == ""):
             reject(f"{prefix}config.{name}", "...", "a name that is not in `secrets`", "it would have two values")

@@ -117,6 +117,15 @@ def folders(item: Item) -> tuple[str, ...]:
     return found
 
 
+@kind(forms.listed(kind_of(values.folder).form))
+def discarded(item: Item) -> tuple[str, ...]:
+    """Return the paths of `discard`."""
+    found = values.listed(values.folder)(item)
+    if any("." in path.split("/") for path in found):
+        raise WrongError("paths without /./")
+    return found
+
+
 @kind(forms.text("[^/].*", float, bool, signed=True))
 def own_file(item: Item) -> str:
     """Return a path inside the folder of utopia.yaml."""
