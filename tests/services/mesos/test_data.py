@@ -69,7 +69,7 @@ def test_owner_mode_and_content(bare_image: str, tmp_path: Path, inside: str, ex
 
 
 def test_a_file_cannot_become_a_folder(bare_image: str, tmp_path: Path) -> None:
-    with pytest.raises(TaskError, match="data folder from /data/first of the image"):
+    with pytest.raises(TaskError, match="data folder /data/first: "):
         prepare(bare_image, "/data/first", tmp_path)
     assert list((tmp_path / "shop").iterdir()) == []
 

@@ -1,4 +1,4 @@
-"""Give a new `data` folder the owner, mode and content that its path has in the image.
+"""Give a new `data` folder the owner, mode and content that its path has in the last instance, or else in the image.
 
 Docker does that for volumes, but not for folders of the host. So the new folder is first the volume of a container
 that never starts. No program of the image runs. Unlike a volume, the folder then goes to the container's user if that
@@ -20,7 +20,7 @@ from services.agent.data import folders as data_folders
 from services.agent.data import hold, layout, loss
 from services.agent.data.folders import Folder
 from services.agent.executor.docker import image as docker_image
-from services.agent.executor.docker import trees
+from services.agent.executor.docker import predecessor, trees
 from services.agent.executor.docker.client import DockerClient
 from services.agent.executor.task import TaskError
 from services.agent.values import Json
@@ -68,7 +68,7 @@ def prepare(container: Json, docker: DockerClient, root: Path = data_folders.ROO
             volumes += _volumes(folder, volume, container, docker, setup or {}) if folder else [volume]
         except OSError as error:
             paths = ", ".join((setup or {}).get("folders") or [volume["container_path"]])
-            raise TaskError(f"Failed to create the data folder from {paths} of the image: {error}") from error
+            raise TaskError(f"Failed to create the data folder {paths}: {error}") from error
     return {**container, "volumes": volumes}
 
 
@@ -92,14 +92,14 @@ def _created(folder: Folder, volume: Json, container: Json, docker: DockerClient
     if layout.is_divided(folder):
         _check_closed(folder, docker)
     elif paths == [original]:
-        folder.create(partial(_copy, docker, container, setup, inside))
+        folder.create(partial(_copy, docker, container, setup, inside, folder=folder))
         return [volume]
     else:
         layout.divide(folder)
         _lock(folder).write_text(str(folder.path.stat().st_ino))
     if original.startswith("/"):  # not a path in the sandbox
         layout.align(folder, paths, original)
-    copy = partial(_copy, docker, container, setup)
+    copy = partial(_copy, docker, container, setup, folder=folder)
     parts = {path: layout.part(folder, path, original, partial(copy, path)) for path in paths}
     return [{**volume, "container_path": path, "host_path": str(host)} for path, host in parts.items()]
 
@@ -119,15 +119,19 @@ def _lock(folder: Folder) -> Path:
     return STARTS / folder.app.replace("/", ":")
 
 
-def _copy(docker: DockerClient, container: Json, setup: Json, inside: str, target: Path) -> None:
-    if not inside.startswith("/") or trees.fill(docker, container, setup, inside, target):  # or a path in the sandbox
+def _copy(docker: DockerClient, container: Json, setup: Json, inside: str, target: Path, *, folder: Folder) -> None:
+    if not inside.startswith("/"):  # a path in the sandbox
         return
-    with docker_image.opened(docker, container, docker_image.filling(inside, target)) as image:
+    is_inherited = predecessor.fill(docker, folder.app, inside, target, Path(f"{_lock(folder)}:copy"))
+    if not is_inherited and trees.fill(docker, container, setup, inside, target):
+        return
+    filling = () if is_inherited else (docker_image.filling(inside, target),)
+    with docker_image.opened(docker, container, *filling) as image:
         if image.has_default_user:
             return
         ids, status = image.ids(), target.stat()
         # With `user`, the image has prepared the folder for another user.
-        if docker_image.parameter(container, "user") or not _may_write(status, *ids):
+        if (docker_image.parameter(container, "user") and not is_inherited) or not _may_write(status, *ids):
             os.chown(target, *ids)
             target.chmod(stat.S_IMODE(status.st_mode) | stat.S_IRWXU)
             for parent, folders, files in os.walk(target):

@@ -19,7 +19,9 @@ def start(tmp_path, monkeypatch):
     """Return a start, which reports the file in each path. A new folder gets its path and a serial number."""
     numbers = iter(range(999))
     monkeypatch.setattr(data, "STARTS", tmp_path / "locks")
-    monkeypatch.setattr(data, "_copy", lambda _d, _c, _s, path, to: (to / "f").write_text(f"{path}{next(numbers)}"))
+    monkeypatch.setattr(
+        data, "_copy", lambda _d, _c, _s, path, to, **_: (to / "f").write_text(f"{path}{next(numbers)}")
+    )
 
     def started(paths, original):
         container = {"volumes": [{"host_path": str(tmp_path / "shop/db"), "container_path": paths[0]}]}
