@@ -181,7 +181,8 @@ POST /v1/apps/{team}/{name}/plan: >-
   The plan, which also shows whether the release fits on the hosts. Nothing is changed. Only the team may send a file.
   `deletes_files` is true if it ends an instance that has lasting files outside `data`.
   `may_delete_files` is true if a host did not list them in time; `Prefer: wait=25` gives it longer.
-  `new_data` has the folders that it adds to `data`, if their present files are deleted or could not be listed.
+  `stores` is true if only `discard` differs: a start stores it in the live release, and replaces no instance.
+  `needs_person` has `lines` and `next` of an error if those files are a database or uploads: do not start such a plan unattended.
   For a `restore` with `of`, `set` is the set that is about to start the same restore.
 POST /v1/apps/{team}/{name}/deployments: The plan. 409 while another deployment is in progress, with its person, release and time.
 GET /v1/apps/{team}/{name}/deployments/{release}/events: >-

@@ -8,11 +8,13 @@ import pytest
 from clients.browser import ask, login
 from real_servers import data_agent
 from stand_ins.planning_console import APP, PATH, Planning
-from stand_ins.shop_console import task
+from stand_ins.shop_console import TASK, task
 from stand_ins.small_console import serving, token_of
 
 from services.console.api import limits
-from services.console.data.at_risk import asking, report
+from services.console.data.at_risk import report
+from services.console.platform import written_files as asking
+from services.console.rules import new_data
 from services.console.settings import Agents
 
 
@@ -21,7 +23,7 @@ class Platform(Planning):
         own = str(keys / "console")
         super().__init__(certificate=own, key=own, agents=Agents(str(file), str(keys / "ca")))
         self.agent, self.file, self._people = agent, file, count()
-        file.write_text(json.dumps({"agent-1": agent.url}))
+        file.write_text(json.dumps({f"agent-{number}": agent.url for number in (1, 2, 3, 4)}))
 
     def run(self, *names, **settings):
         """Deploy, and let instances with these short ids run. `NAME.ID` is one of a worker."""
@@ -57,7 +59,23 @@ def platform(keys, tmp_path, monkeypatch):
     for limit in ((asking, "_SECONDS"), (limits, "SECONDS"), (data_agent.data_server.written_files, "SECONDS")):
         monkeypatch.setattr(*limit, 60.0)
     monkeypatch.setattr(report, "_PLAN_SECONDS", 60.0)
+    monkeypatch.setattr(new_data, "PATIENCE", asking.Patience(wait=60, kept=0))
     for name in ("STATUS", "PLAN"):
         monkeypatch.setattr(asking, name, asking.Patience(wait=60, kept=0))
     with data_agent.running(keys / "agent", keys / "ca") as agent:
         yield Platform(keys, tmp_path / "agents.json", agent)
+
+
+@pytest.fixture
+def written(monkeypatch):
+    """Return the paths that each instance has written, by its short id."""
+    paths = {"5d3e": ["/app/db.sqlite3", "/app/debug.log"]}
+
+    def read(_docker, tasks, _skipped):
+        image = {"workdir": "/app", "history": ["WORKDIR /app", "COPY . ."], "command": "serve"}
+        flags = {"is_database": False, "only_at_start": False}
+        files = {TASK.format(name): [{"path": path, **flags} for path in each] for name, each in paths.items()}
+        return {task: {"files": files.get(task, []), "complete": True, "image": image} for task in tasks}
+
+    monkeypatch.setattr(data_agent.data_server.written_files, "read", read)
+    return paths

@@ -43,7 +43,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     if plan["running"]:
         screen.line(f"{plan['running']['by']} is deploying release {plan['running']['release']}.")
     elif not plan["changed"]:
-        screen.lines(["", "Nothing to change."])
+        screen.lines(["", "A deployment would only store `discard`." if plan.get("stores") else "Nothing to change."])
     check_capacity(plan)
     if args.out:
         image = plan.get("image") or request.get("image", "")  # the tag may move until the plan is deployed

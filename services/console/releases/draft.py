@@ -39,6 +39,7 @@ class Draft:
     spec: Spec | None = None
     remark: str = ""  # the part of the title after the numbers
     pauses: bool | None = None  # as in its job
+    stores: Json | None = None  # the live release's value with a new `discard`, if nothing else differs
 
 
 def of_release(facts: Facts, spec: Spec, lines: Sequence[Change], remark: str = "", **record: Any) -> Draft:

@@ -131,7 +131,10 @@ def stayed(job: Job) -> str:
 def _returned(job: Job, outage: float) -> str:
     """Return the result of a rollback that started all instances again. `outage`: seconds without any, at most."""
     text = f"rolled back, release {job.previous} is live again" if job.previous else stayed(job)
-    return f"{text} after an outage of up to {outage:.0f} s: no old instance was left to serve" if outage else text
+    text += f" after an outage of up to {outage:.0f} s: no old instance was left to serve" if outage else ""
+    if "data" in job.changed and not job.target:
+        text += "; it lacks the files of a new `data` folder: see `utopia data list` and `utopia data rescue`"
+    return text
 
 
 def _name(job: Job) -> str:

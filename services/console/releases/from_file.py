@@ -67,7 +67,8 @@ def drafted(request: Request, facts: Facts, file: Spec, host: str = "") -> Draft
             found.append(counted(facts.live.wanted, count, note))
         found += of_workers + from_processes.repairs(facts, spec)
     in_file = {name: each.instances for name, each in file.application.processes.items()}
-    return of_release(
+    found, stores = _only_discard(facts, spec, found)
+    made = of_release(
         facts,
         spec,
         found,
@@ -76,6 +77,17 @@ def drafted(request: Request, facts: Facts, file: Spec, host: str = "") -> Draft
         scaled=scaled,
         paused=from_autoscale.pauses(facts, file),
     )
+    return replace(made, stores=stores)
+
+
+def _only_discard(facts: Facts, spec: Spec, lines: list[Change]) -> tuple[list[Change], Json | None]:
+    """Return the lines, and the live release's new value if only `discard` differs. No container reads that."""
+    stored = facts.record.spec if facts.record else None
+    if not stored or [each.key for each in lines if each.differs] != ["discard"]:
+        return lines, None
+    application = {**stored["application"], "discard": list(spec.application.discard)}
+    shown = [each._replace(old=each.new) if each.differs else each for each in lines]
+    return shown, {**stored, "application": application}
 
 
 def _since_upgrade(live: Json, spec: Spec, *, at_once: bool) -> list[Change]:

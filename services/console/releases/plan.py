@@ -45,7 +45,7 @@ from services.console.releases import (
 )
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request
-from services.console.rules import checks, data, data_host, house, neighbours, ownership, surroundings, trial
+from services.console.rules import checks, data, data_host, house, neighbours, new_data, ownership, surroundings, trial
 from services.console.rules.finding import Finding, Proposal, refuse
 from services.console.rules.image import is_of_team
 from utopia.model.definition import trees
@@ -99,12 +99,11 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
         return await _removal(console, request, facts, config)
     # Before the slow steps, during which the watch may end with a rollback.
     watch = await watches.read(console.store, app, facts.release) if request.kind.reads_file and facts.release else None
-    images: dict[str, Lookup] = {}
-    first = databases.Planned()
     if request.kind.sets_config:
+        images, first, holders = dict[str, Lookup](), databases.Planned(), list[new_data.Holder]()
         drafted, revision = from_config.change(request, facts, config, console.settings.environment)
     else:
-        (drafted, images, first), revision = await _draft(console, request, facts, config), None
+        (drafted, images, first, holders), revision = await _draft(console, request, facts, config), None
     request = replace(request, left=first.left or request.left)
     drafted = from_secrets.completed(drafted, request, facts, await _secrets(console, drafted))
     drafted = from_config.completed(drafted, request, facts, config, revision)
@@ -136,6 +135,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     findings += await data_host.findings(console, facts, spec) + await secret_checks.findings(
         console, spec, request.do, (*request.expected_secrets, *databases.generated(spec))
     )
+    findings += new_data.findings(facts, spec, holders, fits=room["fits"])
     if drafted.changed and drafted.definition and not automatic and not any(each.refuses for each in findings):
         findings += await trial.findings(console, spec, drafted.definition, facts.spec)
     ruling, copy_of = None, drafted.release.get("copy_of")
@@ -230,15 +230,15 @@ def stale(app: str) -> ConsoleError:
 
 async def _draft(
     console: Console, request: Request, facts: Facts, config: config_state.State
-) -> tuple[Draft, dict[str, Lookup], databases.Planned]:
-    """Return the draft with the new value, what the registry knows about its image, and its databases."""
+) -> tuple[Draft, dict[str, Lookup], databases.Planned, list[new_data.Holder]]:
+    """Return the draft, what the registry knows about its image, its databases, and who has files for new `data`."""
     settings, first = console.settings, databases.Planned()
     if request.worker:
-        return from_autoscale.scale(request, facts, from_processes.one(request, facts)), {}, first
+        return from_autoscale.scale(request, facts, from_processes.one(request, facts)), {}, first, []
     if request.kind.scales:
-        return from_autoscale.scale(request, facts, draft.scale(request, facts)), {}, first
+        return from_autoscale.scale(request, facts, draft.scale(request, facts)), {}, first, []
     if request.kind.restarts:
-        return draft.restart(facts), {}, first
+        return draft.restart(facts), {}, first, []
     lines: list[Change] = []
     release = None
     if request.kind.reads_file:
@@ -252,17 +252,19 @@ async def _draft(
         if spec.uses and spec.verbatim is None:
             spec = replace(spec, edges=settings.edges)
         drafting = partial(from_release.drafted, request, facts, release)
+    holders = await new_data.holders(console, facts, spec) if request.kind.reads_file else []
     live_trees = trees.images(facts.spec.application).values() if facts.spec else ()
     (image, lookup), of_trees, host = await asyncio.gather(
         digests.pinned(settings, spec, facts.spec, returns=request.kind.returns),
         registries.look_up(settings, set(trees.images(spec.application).values()) - set(live_trees)),
-        _first_host(console, facts, spec, first.left or request.left),
+        _first_host(console, facts, spec, first.left or request.left, holders),
     )
     outdated = bool(databases.generated(spec)) and await database_images.is_outdated(settings, image)
     drafted = drafting(switches.marked(spec.with_image(image), facts, release, outdated=outdated), host)
     shown = [each for each in drafted.changes if each.key != f"config.{switches.MARK}"]
     shown = await tree_changes.added(settings, shown, facts.spec, spec)
-    return replace(drafted, changes=[*shown, *lines]), {image: lookup, **of_trees}, first
+    lines += new_data.notes(facts, drafted.spec) if request.kind.reads_file and drafted.spec else ()
+    return replace(drafted, changes=[*shown, *lines]), {image: lookup, **of_trees}, first, holders
 
 
 async def _secrets(console: Console, drafted: Draft) -> list[secrets.Secret]:
@@ -291,13 +293,20 @@ async def _taken_names(console: Console, facts: Facts, spec: Spec) -> list[Findi
     ]
 
 
-async def _first_host(console: Console, facts: Facts, spec: Spec, left: Left | None) -> str:
+async def _first_host(
+    console: Console, facts: Facts, spec: Spec, left: Left | None, holders: Sequence[new_data.Holder]
+) -> str:
     """Return the best host for `data` that has none yet, also if the application is stopped."""
     placed = facts.placed(spec.scaled(1))
     if placed.host or not spec.application.data:
         return ""
     if facts.live is None and (host := await recovery.host_of_newer(console, facts.app)):
         return host  # a restore has forgotten the application, but it still runs on its data
+    if holders:
+        return holders[0].instance.host
+    for each in new_data.running(facts)[:1]:  # it may have files that its host has not reported
+        if (await capacity(console, replace(placed, host=each.host).definition(), facts.live, left=left))["fits"]:
+            return each.host
     hosts = (await capacity(console, placed.definition(), facts.live, left=left))["hosts"]
     present = [instance.host for instance in facts.live.instances] if facts.live else []
     return str(next(iter(hosts or present), ""))
@@ -345,6 +354,7 @@ def document(console: Console, plan: Plan, release: int | None = None) -> Json:
         "stops": plan.stops,
         "watch": verdicts.pending(plan.watch) if plan.watch else None,
         "failed_as": _failed_as(plan),
+        **({"stores": True} if drafted.stores and not drafted.changed else {}),
         **({"exists": True} if facts.spec else {}),
         **({"commands": [line.document() for line in plan.commands]} if plan.commands else {}),
         **({"databases": plan.databases} if plan.databases else {}),

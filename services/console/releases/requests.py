@@ -127,6 +127,8 @@ async def _launch(
     if not plan.draft.changed:
         if revision:  # the live release has these values already, but it may cancel a change that waits
             await revisions.add(console.store, app, revision, plan.config.through)
+        if plan.draft.stores and plan.facts.release:
+            await history.change(console.store, app, plan.facts.release, spec=plan.draft.stores)
         return Started(planning.document(console, plan), False)
     job = replace(_job(console, plan, request, by, job_id), undoable=await _undoable(console, plan, request))
     job = await _with_notes(console, _with_workers(job, plan, request), plan)

@@ -1,4 +1,4 @@
-"""The examples for Spring Boot, Rails and PHP work in a browser, over HTTPS."""
+"""Each example deploys twice in CI. Those for Spring Boot, Rails and PHP work in a browser, over HTTPS."""
 
 from __future__ import annotations
 
@@ -31,6 +31,36 @@ def trust_this_machines_authorities(folder: Path) -> None:
     file = folder / "Dockerfile"
     trust = f"COPY authorities {AUTHORITIES}\nRUN update-ca-certificates\n"
     file.write_text(file.read_text().replace(" AS build\n", f" AS build\n{trust}"))
+
+
+@pytest.fixture(autouse=True)
+def in_ci(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("CI", "true")
+
+
+def deploy_again(app: Application) -> None:
+    """Deploy a change that replaces all instances."""
+    labels = yaml.safe_load((app.folder / "utopia.yaml").read_text()).get("labels", {})
+    assert "Nothing to change" not in app.write(labels=labels | {"round": "2"}).utopia("deploy")
+
+
+@pytest.mark.parametrize(
+    "names", [["web", "worker"], ["guestbook/db", "guestbook"], ["orders"]], ids=lambda each: each[-1]
+)
+def test_the_other_examples_deploy_twice(local: Cluster, tmp_path: Path, names: list[str]) -> None:
+    copy = shutil.copytree(paths.CHECKOUT / "examples", tmp_path / "examples")
+    apps = [Application(local.env, copy / name) for name in names]
+    try:
+        for each in apps:
+            each.utopia("deploy")
+        for each in apps:
+            deploy_again(each)
+    finally:
+        for each in reversed(apps):
+            each.utopia("remove --yes", status=None)
+        leftovers = {"guestbook/db": "data remove --yes", "orders": "database remove --yes orders-postgres"}
+        if names[0] in leftovers:
+            apps[0].utopia(leftovers[names[0]], status=None)
 
 
 @pytest.fixture(params=["spring-boot", "rails", "php"])
@@ -80,3 +110,4 @@ def test_a_form_is_saved_and_stays_on_https(app: Application, page: Any) -> None
     app.utopia("job run", yaml.safe_load((app.folder / "utopia.yaml").read_text())["release"])  # safe to repeat
     status, text = page.evaluate(MISSING_PAGE)
     assert (status, INTERNALS.findall(text)) == (404, [])
+    deploy_again(app)

@@ -151,6 +151,8 @@ class Deployment:
                 else:
                     self._leave()
                     return self.followed(started)
+            if plan.get("stores"):
+                self.started({**request, "image": plan["image"], "base": plan["base"]})
             self._leave()
         self._generate_keys()
         return self.unchanged(plan)
@@ -164,7 +166,7 @@ class Deployment:
         if plan.get("watch"):
             return Follower(self, int(plan["release"]), stops=False).run(plan["watch"])
         self.screen.gap()
-        self.screen.line("Nothing to change.")
+        self.screen.line("Stored `discard`. No instance restarts." if plan.get("stores") else "Nothing to change.")
         return Exit.OK
 
     def _agreed(
@@ -316,20 +318,36 @@ class Deployment:
 
 
 def confirm_loss(screen: Screen, plans: Sequence[Json], *, yes: bool = False) -> bool:
-    """Ask a person before plans delete files outside `data`. Return whether one has agreed. Raise DeclinedError."""
+    """Ask a person before plans delete files outside `data`. Return whether one has agreed.
+
+    Raise DeclinedError. Without a person, raise UtopiaError if the files are a database or uploads.
+    """
+    if yes or not screen.is_attended:
+        _refuse_loss({each["app"]: each["needs_person"] for each in plans if each.get("needs_person")})
+        return False
     apps = [each["app"] for each in plans if each.get("deletes_files")]
     unchecked = [each["app"] for each in plans if each.get("may_delete_files")]
-    losses = [f"what {each['app']} has in {', '.join(each['new_data'])}" for each in plans if each.get("new_data")]
-    losses += [f"the files of {', '.join(apps)} that the plan names"] if apps else []
+    losses = [f"the files of {', '.join(apps)} that the plan names"] if apps else []
     losses += [f"any files that {', '.join(unchecked)} wrote outside `data`"] if unchecked else []
-    if not (losses and screen.asks):
-        return False
-    if yes or not screen.is_attended:
-        screen.warn(f"{'--yes is given' if yes else 'CI is set'}, so this goes on, and loses {', and '.join(losses)}")
-        return False
-    if not screen.confirm(f"Go on, and lose {', and '.join(losses)}?"):
+    if losses and not screen.confirm(f"Go on, and lose {', and '.join(losses)}?"):
         raise DeclinedError
-    return True
+    return bool(losses)
+
+
+def _refuse_loss(refusals: Mapping[str, Json]) -> None:
+    """Raise one error for all applications, if there are any."""
+
+    def texts(key: str) -> list[str]:
+        return [f"{app}: {text}" if len(refusals) > 1 else text for app, each in refusals.items() for text in each[key]]
+
+    if refusals:
+        raise UtopiaError(
+            f"this would delete a database or uploads of {', '.join(refusals)}; nothing was changed",
+            Exit.INVALID,
+            lines=texts("lines"),
+            cause="files outside `data` end with their instance, and no person has confirmed that",
+            next_steps=texts("next"),
+        )
 
 
 def check_capacity(plan: Json) -> None:

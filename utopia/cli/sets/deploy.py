@@ -26,7 +26,7 @@ def plan(args: argparse.Namespace, screen: Screen) -> int:
     found = Checked(args, screen)
     steps = found.planned([replace(each, repeats=True) for each in found.deployments()])
     missing_keys.announce(screen, found.keys)
-    changing = [step.deployment.app for step in steps if step.plan["changed"]]
+    changing = [step.deployment.app for step in steps if step.plan["changed"] or step.plan.get("stores")]
     screen.gap()
     screen.line(f"`deploy --all` would change {', '.join(changing)}." if changing else "Nothing to change.")
     return Exit.OK

@@ -161,7 +161,7 @@ class Watch:
             watch = plan.get("watch") if plan["release"] == member["release"] else None
             if result() in ("watched", "failed"):
                 watch = watch or {"text": f"This is deployed already as release {member['release']}."}
-            status = own.unchanged({"release": member["release"], "watch": watch})
+            status = own.unchanged({"release": member["release"], "watch": watch, "stores": plan.get("stores")})
         if status in (Exit.CONTINUES, Exit.INTERRUPTED) and not own.paused:
             return status
         self.wait_for(lambda: result() in _GOOD)

@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 import asyncio
-import shlex
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from services.console.data.agents import EXTRA_SECONDS
-from services.console.data.at_risk import asking, new_data
+from services.console.data.at_risk import refusal
 from services.console.errors import AwayError
 from services.console.explain import last_known
 from services.console.explain.problem import Problem
-from services.console.platform import marathon_lists
+from services.console.platform import marathon_lists, written_files
 from services.console.platform.context import Console
 from services.console.platform.marathon import App, short_id
 from services.console.records import specs, workers
@@ -23,13 +22,14 @@ from services.console.releases.plan import Plan
 from services.console.releases.request import Request
 from services.console.rules.finding import Finding
 from utopia.model.container_files import hidden
-from utopia.model.container_files.written import Folder, is_plain
+from utopia.model.container_files.written import Folder
 from utopia.model.databases import server
 from utopia.model.definition import Application
 from utopia.model.definition.processes import MAIN, most
 from utopia.model.names import some
 
-MOST_INSTANCES = 5  # of each process. They run the same code, and the oldest have written most
+_RESCUE = "utopia data rescue"
+_KEPT = f"the host keeps them for 7 days, for `{_RESCUE}`"
 MOST_WARNINGS, _MOST_FOLDERS, _MOST_FILES = 3, 20, 10
 _PLAN_SECONDS = 8.0  # with the planning. A request to the console fails after 10
 MOST_LISTED, _LIST_SECONDS = 20, 3.0  # applications of a list. Each starts a program on its hosts
@@ -48,10 +48,6 @@ class _Place:
         named = f"instance{'s' * (len(self.instances) > 1)} {', '.join(self.instances)}"
         named = named if self.process == MAIN else f"{named} of {self.process}"
         return f"{named} ({self.unchecked} more not checked)" if self.unchecked else named
-
-    def is_in(self, added: Sequence[new_data.Added]) -> bool:
-        inside = (any(hidden.is_inside(file, each.folder) for each in added) for file in self.folder.files)
-        return self.process == MAIN and all(inside)
 
     @property
     def advice(self) -> str:
@@ -74,33 +70,15 @@ class _Place:
 
 
 class _Observed(NamedTuple):
-    """`places`: the most urgent first. `unknown`: why there may be others. `main`: by the instances' short ids.
+    """`places`: the most urgent first. `unknown`: why there may be others. `precious`: see `Seen`.
 
     `late`: what slow hosts last reported. A plan must not use it.
     """
 
     places: list[_Place]
     unknown: list[str]
-    main: dict[str, asking.Seen]
+    precious: list[Folder]
     late: Sequence[Json] = ()
-
-
-def _rescue(places: Sequence[_Place], added: Sequence[new_data.Added] = ()) -> str:
-    """Return a command that copies the folders of the first instance out, or an empty text."""
-    if not (places or added):
-        return ""
-    instance, process = (added[0].instance, MAIN) if added else (places[0].instances[0], places[0].process)
-    # Whole folders, because the newest rows of a database can be in a second file.
-    own = [each.folder for each in added if each.instance == instance]
-    paths = [*own, *(path for each in places if instance in each.instances for path in _saved(each.folder))]
-    outer = [path for path in paths if not any(other != path and hidden.is_inside(path, other) for other in paths)]
-    words = " ".join(dict.fromkeys(shlex.quote(path) if path in own or is_plain(path) else "PATH" for path in outer))
-    option = "" if process == MAIN else f" --process {process}"
-    return f"utopia exec{option} --instance {instance} -- tar -cf - {words} > saved.tar"
-
-
-def _saved(folder: Folder) -> Sequence[str]:
-    return folder.files if folder.path == "/" else [folder.path]
 
 
 def _left_out(folders: Sequence[str], number: int) -> str:
@@ -116,10 +94,10 @@ async def of_app(console: Console, name: str, *, is_fresh: bool = False) -> Json
     if app is None or workers.process_of(app):  # the report on its application has a worker's files
         return {}
     spec, others = await asyncio.gather(specs.of_app(console, app), workers.shown(console, name))
-    patience = asking.PLAN if is_fresh else asking.STATUS
+    patience = written_files.PLAN if is_fresh else written_files.STATUS
     places, unknown, _, late = await _observed(console, spec.application, {MAIN: app, **others}, patience)
     shown = [each.document() for each in places[:_MOST_FOLDERS]]
-    found: Json = {"folders": shown, "rescue": _rescue(places), "unknown": unknown}
+    found: Json = {"folders": shown, "rescue": _RESCUE if places else "", "unknown": unknown}
     found |= {"more_folders": len(places) - len(shown)} if places[_MOST_FOLDERS:] else {}
     found |= {last_known.SOURCES: late} if late else {}
     return found if places or unknown else {}
@@ -150,7 +128,7 @@ def reminders(document: Json) -> list[str]:
     lines = [f"{each['text']} To keep such files, {each['advice']}." for each in folders[:MOST_WARNINGS]]
     lines += _cut(document)
     if folders:
-        lines.append(f"Each deployment and restart ends the instances, so save the files first: {document['rescue']}")
+        lines.append(f"If they may be lost, name them in `discard`. When an instance ends, {_KEPT}.")
     return [*lines, *_unchecked(document)]
 
 
@@ -166,7 +144,7 @@ def _unchecked(document: Json) -> list[str]:
 def in_explanation(explanation: Json, document: Json) -> Json:
     """Return the answer of `why` with a result of `of_app`."""
     risks = [
-        Problem(each["text"], next=[f"save the files first: {document['rescue']}", f"then {each['advice']}"]).document()
+        Problem(each["text"], next=[each["advice"], "or name them in `discard`, if they may be lost"]).document()
         for each in document.get("folders", [])[:MOST_WARNINGS]
     ]
     notes = [Problem(text).document() for text in (*_cut(document), *_unchecked(document))]
@@ -178,26 +156,30 @@ async def in_plan(console: Console, plan: Plan, request: Request, document: Json
     """Return the document of a plan with the files that it deletes. `spent`: the seconds that planning took."""
     if plan.facts.spec is None:
         return document
-    patience = asking.PLAN._replace(wait=min(asking.PLAN.wait, _PLAN_SECONDS - spent) + EXTRA_SECONDS.get())
-    before, after = plan.facts.spec.application, plan.draft.spec.application.folders if plan.draft.spec else ()
-    places, unknown, main, _ = await _observed(console, before, _ended(plan, request), patience)
-    added = new_data.of(before.folders, after, main)
+    extra = EXTRA_SECONDS.get()
+    patience = written_files.PLAN._replace(
+        wait=min(written_files.PLAN.wait, _PLAN_SECONDS - spent) + extra, extra=extra
+    )
+    # The plan has checked that new folders get their files. The container has none of its own in the former ones.
+    before = plan.facts.spec.application
+    settings = plan.draft.spec.application if plan.draft.spec and request.kind.reads_file else before
+    if not plan.draft.instances:  # no start copies them
+        settings = replace(settings, data=before.data, more_data=before.more_data)
+    places, unknown, precious, _ = await _observed(console, settings, _ended(plan, request), patience)
     # The scheduler chooses the instances that a smaller number ends.
-    verb = "may delete" if request.kind.scales and plan.draft.instances else "DELETES"
-    texts = [each.warning for each in added] + _losses([each for each in places if not each.is_in(added)], verb)
-    late = [each for each in unknown if each.endswith(asking.LATE)]
-    others = "also delete other files" if added else "delete files outside `data`"
-    texts += [f"this may {others}, which were not checked ({each})" for each in late[:1]]
-    notes = _ways_out(places, added)
+    texts = _losses(places, "may delete" if request.kind.scales and plan.draft.instances else "DELETES")
+    late = [each for each in unknown if each.endswith(written_files.LATE)]
+    texts += [f"this may delete files outside `data`, which were not checked ({each})" for each in late[:1]]
+    notes = [_KEPT] if texts else []
     notes += [f"not all files outside `data` were checked ({each})" for each in unknown if each not in late][:1]
     lines = [*(Change("warning", text) for text in texts), *(Change("note", text) for text in notes)]
-    emptied = list(dict.fromkeys(each.folder for each in added if each.files or each.unknown))
     dangers = [Finding("data", text, refuses=False, is_danger=True) for text in texts]
+    error = refusal.of(settings, precious) if refusal.applies(plan, request) else None
     return {
         **document,
-        **({"deletes_files": True} if places or any(each.files for each in added) else {}),
-        **({"may_delete_files": True} if late or any(each.unknown for each in added) else {}),
-        **({"new_data": emptied} if emptied else {}),
+        **({"deletes_files": True} if places else {}),
+        **({"may_delete_files": True} if late else {}),
+        **({"needs_person": error} if error else {}),
         "changes": [*document["changes"], *(each.document() for each in lines)],
         "warnings": [*document["warnings"], *(each.document() for each in dangers)],
     }
@@ -207,16 +189,6 @@ def _losses(places: Sequence[_Place], verb: str) -> list[str]:
     shown, rest = places[:MOST_WARNINGS], [each.folder.path for each in places[MOST_WARNINGS:]]
     texts = [f"this {verb} {each.folder.what} with {each.who}; to keep such files, {each.advice}" for each in shown]
     return [*texts, f"the list is cut: {_left_out(rest, len(rest))}"] if rest else texts
-
-
-def _ways_out(places: Sequence[_Place], added: Sequence[new_data.Added]) -> list[str]:
-    named = [*(each.instance for each in added), *(instance for each in places for instance in each.instances)]
-    others = list(dict.fromkeys(named))[1:]
-    notes = [f"to save the files before this change: {_rescue(places, added)}"] if named else []
-    notes += [f"that saves only instance {named[0]}, and not {', '.join(others)}"] if others else []
-    if added:
-        notes += [f"to put them back after it: {new_data.way_back(added)}", "and then: utopia restart"]
-    return notes
 
 
 def _ended(plan: Plan, request: Request) -> dict[str, App]:
@@ -232,24 +204,22 @@ def _ended(plan: Plan, request: Request) -> dict[str, App]:
 
 
 async def _observed(
-    console: Console, settings: Application, processes: Mapping[str, App], patience: asking.Patience
+    console: Console, settings: Application, processes: Mapping[str, App], patience: written_files.Patience
 ) -> _Observed:
-    if server.of(settings):  # a database keeps all that matters in its folder
-        return _Observed([], [], {})
+    if server.of(settings) or console.settings.agents is None:  # a database keeps all that matters in its folder
+        return _Observed([], [], [])
+    kept = (*settings.folders, *settings.discard)
     hosts: dict[str, dict[str, str]] = {}
     process_of: dict[str, str] = {}
     unchecked: dict[str, int] = {}
     for name, app in processes.items():
         running = sorted((each for each in app.instances if each.running), key=lambda each: (each.started_at, each.id))
-        unchecked[name] = len(running[MOST_INSTANCES:])
-        for each in running[:MOST_INSTANCES]:
+        unchecked[name] = len(running[written_files.MOST_INSTANCES :])
+        for each in running[: written_files.MOST_INSTANCES]:
             hosts.setdefault(each.host, {})[each.id] = each.first_healthy
             process_of[each.id] = name
-    if console.settings.agents is None:
-        blind = asking.Seen(unknown="the console cannot ask the hosts")
-        return _Observed([], [], {short_id(task): blind for task, name in process_of.items() if name == MAIN})
     answers = await asyncio.gather(
-        *(asking.seen(console, host, tasks, settings.folders, patience) for host, tasks in hosts.items())
+        *(written_files.seen(console, host, tasks, kept, patience) for host, tasks in hosts.items())
     )
     seen = {task: found for answer in answers for task, found in answer.items()}
     places: dict[tuple[str, str, str], _Place] = {}
@@ -261,13 +231,15 @@ async def _observed(
     late = [
         last_known.source(host, known.age, f"files outside `data` were in {some(map(hidden.printable, known.value))}")
         for (host, tasks), answer in zip(hosts.items(), answers, strict=True)
-        if any(each.unknown.endswith(asking.LATE) for each in answer.values())
-        and (known := asking.last(console, host, tasks, settings.folders))
+        if any(each.unknown.endswith(written_files.LATE) for each in answer.values())
+        and (known := written_files.last(console, host, tasks, kept))
         and known.value
     ]
     return _Observed(
         sorted(places.values(), key=lambda each: each.folder.rank),
         sorted({each.unknown for each in seen.values() if each.unknown}),
-        {short_id(task): found for task, found in seen.items() if process_of[task] == MAIN},
+        sorted(
+            {folder for each in seen.values() for folder in each.precious}, key=lambda each: (each.rank, each.files)
+        ),
         late,
     )

@@ -62,7 +62,21 @@ def test_only_a_person_is_asked_about_files(run, monkeypatch, *, command, plan, 
     monkeypatch.setenv("CI", ci)
     result, shown = run(f"{command} {option}", **plan)
     assert result == (Exit.USAGE if asks else "started")
-    assert ("Go on, and lose" in shown, "so this goes on, and loses" in shown) == (asks, not asks)
+    assert ("Go on, and lose" in shown) == asks
+
+
+@pytest.mark.parametrize("command", ["deploy", "deploy --all", "preview pr-1", "restart", "config set A=1"])
+@pytest.mark.parametrize(("ci", "option"), [("", ""), ("true", ""), ("true", "--yes"), ("", "--yes"), ("", "--json")])
+def test_only_a_person_can_give_up_a_database(run, monkeypatch, *, command, ci, option):
+    monkeypatch.setenv("CI", ci)
+    result, shown = run(f"{command} {option}", needs_person={"lines": ["/a/b.db"], "next": ["data: /a", "discard: /a"]})
+    assert result == (Exit.INVALID if ci or option else Exit.USAGE)
+    assert ("data: /a" in shown and "discard: /a" in shown) == bool(ci or option)
+
+
+def test_a_new_discard_is_sent_although_no_instance_changes(run):
+    assert run("deploy", changed=False, stores=True)[0] == "started"
+    assert run("deploy", changed=False)[0] == Exit.OK
 
 
 @pytest.mark.parametrize("command", [*CHANGES, "plan", "plan --all", "deploy --json"])
@@ -96,9 +110,3 @@ def test_a_script_is_not_asked_for_local_secrets_and_keeps_them(run, monkeypatch
     secrets.write("shop/cart", {"KEY": b"weak"})
     result, shown = run(command)
     assert (result, "(y/n)" in shown, "--local-secrets" in shown) == (Exit.INVALID, False, True)
-
-
-def test_the_question_names_a_folder_that_is_added_to_data(run, monkeypatch):
-    monkeypatch.setenv("CI", "")
-    shown = run("deploy", deletes_files=False, may_delete_files=True, new_data=["/site/data"])[1]
-    assert "Go on, and lose what shop/cart has in /site/data" in shown

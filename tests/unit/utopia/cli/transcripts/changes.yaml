@@ -128,6 +128,30 @@ transcripts:
 
       Done.
 
+  - title: a script cannot delete uploads
+    command: restart -a shop/cart
+    console:
+      - POST /v1/apps/shop/cart/plan:
+          <<: *deleting
+          changes: [{name: warning, text: this DELETES uploads in /app/media}]
+          needs_person:
+            lines: [uploads in /app/media (a.png)]
+            next:
+              - "data: /app/media    in utopia.yaml keeps them"
+              - "discard: /app/media    in utopia.yaml gives them up"
+              - utopia deploy    applies either line
+    status: 3
+    screen: |
+      shop/cart on prod
+        warning     this DELETES uploads in /app/media
+
+      error: this would delete a database or uploads of shop/cart; nothing was changed
+          uploads in /app/media (a.png)
+        cause: files outside `data` end with their instance, and no person has confirmed that
+        next:  data: /app/media    in utopia.yaml keeps them
+               discard: /app/media    in utopia.yaml gives them up
+               utopia deploy -a shop/cart    applies either line
+
   - title: more instances
     command: scale -a shop/cart 10
     console:

@@ -3,36 +3,19 @@
 import asyncio
 import json
 import socket
-import subprocess
-from dataclasses import replace
 from unittest.mock import patch
 
 import pytest
 from labs import data_console, files_console
 from real_servers import data_agent
 from stand_ins.planning_console import file, lines
-from stand_ins.shop_console import TASK
 
-from services.console.data.at_risk import asking, new_data, report
+from services.console.data.at_risk import report
+from services.console.platform import written_files as asking
 
-keys, platform = data_console.keys, files_console.platform
+keys, platform, written = data_console.keys, files_console.platform, files_console.written
 STRANGER = "mail"
 DATABASE = "the database file /app/db.sqlite3"
-
-
-@pytest.fixture
-def written(monkeypatch):
-    """Return the paths that each instance has written, by its short id."""
-    paths = {"5d3e": ["/app/db.sqlite3", "/app/debug.log"]}
-
-    def read(_docker, tasks, _skipped):
-        image = {"workdir": "/app", "history": ["WORKDIR /app", "COPY . ."], "command": "serve"}
-        flags = {"is_database": False, "only_at_start": False}
-        files = {TASK.format(name): [{"path": path, **flags} for path in each] for name, each in paths.items()}
-        return {task: {"files": files.get(task, []), "complete": True, "image": image} for task in tasks}
-
-    monkeypatch.setattr(data_agent.data_server.written_files, "read", read)
-    return paths
 
 
 def why(platform, team="shop"):
@@ -56,7 +39,7 @@ def test_the_status_warns_and_reports_no_problem(platform, written):
     first, second, rescue = status["reminders"]
     assert first.startswith(f"The end of instances 5d3e, b2f0 deletes {DATABASE}. To keep such files, use `databases`")
     assert second.endswith("set `data: /app/media` (only with one instance).")
-    assert rescue.endswith(": utopia exec --instance 5d3e -- tar -cf - /app > saved.tar")
+    assert rescue.endswith("the host keeps them for 7 days, for `utopia data rescue`.")
 
 
 @pytest.mark.parametrize(
@@ -146,74 +129,6 @@ def test_each_plan_that_ends_an_instance_warns(platform, written, do, asked, ver
     assert all(f"warning: {each}" in lines(plan) for each in warnings(plan))
 
 
-NEW = "the new `data` folder /site/data does NOT get the files that instance 5d3e has there; "
-SAVE = "note: to save the files before this change: utopia exec --instance 5d3e -- tar -cf - /site/data > saved.tar"
-BACK = "note: to put them back after it: utopia exec -- tar -xf - -C / site/data < saved.tar"
-
-
-@pytest.mark.parametrize(
-    ("names", "end"),
-    [
-        ("accounts.json", "this DELETES accounts.json"),
-        ("users.auth.php", "this DELETES users.auth.php"),  # elsewhere, that would be generated code
-        (".state a.log b.pid notes.txt z.db", "this DELETES z.db, notes.txt, .state and 2 more"),
-        ("", "no written file was found, but caches and files with an old date are not checked"),
-    ],
-)
-def test_a_new_data_folder_names_all_that_it_loses(platform, written, names, end):
-    written["5d3e"] = [f"/site/data/{each}" for each in names.split()]
-    platform.run("5d3e")
-    plan = platform.planned("deploy", file=file(data="/site/data"))
-    assert lines(plan)[-4:] == [f"warning: {NEW}{end}", SAVE, BACK, "note: and then: utopia restart"]
-    assert (plan.get("deletes_files"), plan.get("new_data")) == ((True, ["/site/data"]) if names else (None, None))
-
-
-@pytest.mark.parametrize("obstacle", ["late", "older agent", "no agents"])
-def test_a_new_data_folder_warns_without_a_list_of_files(platform, monkeypatch, obstacle):
-    if obstacle == "late":
-        monkeypatch.setattr(asking, "_asked", lambda *_: asyncio.Event().wait())
-        monkeypatch.setattr(asking, "PLAN", asking.Patience(0, 0))
-    elif obstacle == "older agent":
-        monkeypatch.setattr(data_agent.data_server.written_files, "PATH", "/v1/other")
-    else:
-        platform.console = replace(platform.console, settings=replace(platform.console.settings, agents=None))
-    platform.run("5d3e")
-    plan = platform.planned("deploy", file=file(data="/site/data"))
-    assert warnings(plan)[0].startswith(f"{NEW}this DELETES them all (not checked: ")
-    assert not any("outside `data`" in each for each in warnings(plan))
-    assert {SAVE, BACK} <= set(lines(plan))
-    assert (plan["may_delete_files"], plan["new_data"]) == (True, ["/site/data"])
-
-
-def test_only_a_folder_that_is_added_to_a_running_instance_warns(platform, written):
-    written["5d3e"] = ["/site/data/a.json"]
-    platform.run(data="/srv/files")
-    assert warnings(platform.planned("deploy", file=file(data=["/srv/files", "/site/data"]))) == []
-    platform.run("5d3e", data="/srv/files")
-    second = platform.planned("deploy", file=file(data=["/srv/files", "/site/data"]))
-    assert warnings(second) == [f"{NEW}this DELETES a.json"]
-    assert "new_data" not in platform.planned("deploy", file=file(data="/srv/files", memory=512))
-
-
-def test_the_printed_commands_bring_back_only_the_new_folder(tmp_path):
-    folder, other = tmp_path / "data/a.json", tmp_path / "code/app.db"
-    for path in (folder, other):
-        path.parent.mkdir()
-        path.write_text("old")
-    places = [asking.written.Folder(str(other.parent), "database", (str(other),), can_be_data=False)]
-    added = new_data.of((), [str(folder.parent)], {"5d3e": asking.Seen(unknown="late")})
-    save = report._rescue([report._Place(places[0], "web", None, ["5d3e"])], added)
-
-    def run(command):
-        subprocess.run(["sh", "-c", command.partition(" -- ")[2].partition(" && ")[0]], cwd=tmp_path, check=True)
-
-    run(save)
-    folder.unlink()
-    other.write_text("new")
-    run(new_data.way_back(added))
-    assert (folder.read_text(), other.read_text()) == ("old", "new")
-
-
 def test_a_long_list_has_the_most_important_first_and_says_where_it_is_cut(platform, written):
     many = [f"/a{number:02}/note.txt" for number in range(22)]
     uploads = [f"/y/uploads/{number:02}.png" for number in range(12)]
@@ -230,16 +145,14 @@ def test_a_long_list_has_the_most_important_first_and_says_where_it_is_cut(platf
     assert all(rest in each for each in (cut, status["reminders"][3], why(platform)["notes"][-1]["text"]))
     found = status["files_at_risk"]
     assert (len(found["folders"]), found["more_folders"], found["folders"][1]["more_files"]) == (20, 6, 2)
-    assert found["rescue"].endswith("/a21 /.tool > saved.tar")
 
 
-def test_a_plan_says_which_instances_it_has_not_checked_or_saved(platform, written):
+def test_a_plan_says_which_instances_it_has_not_checked(platform, written):
     names = [f"000{number}" for number in range(7)]
     written |= dict.fromkeys(names, ("/app/db.sqlite3",))
     platform.run(*names, instances=7)
     plan = platform.planned("restart")
     assert "instances 0000, 0001, 0002, 0003, 0004 (2 more not checked);" in warnings(plan)[0]
-    assert lines(plan)[-1] == "note: that saves only instance 0000, and not 0001, 0002, 0003, 0004"
 
 
 def test_a_worker_counts_only_if_it_ends(platform, written):
@@ -260,7 +173,6 @@ def test_names_are_text_and_only_for_the_team(platform, written):
     platform.run("5d3e")
     status = platform.status()
     assert all(each.isprintable() for each in status["reminders"])
-    assert status["reminders"][-1].endswith("tar -cf - PATH > saved.tar")
     assert "private.pdf" not in json.dumps([platform.status(STRANGER), platform.planned("restart", STRANGER)])
     for path in ("/apps/shop/cart", "/apps/shop/cart/restart"):
         page = platform.page(path)
@@ -273,7 +185,7 @@ def test_why_names_the_files_as_a_risk_for_the_team(platform, written):
     own, other = why(platform), why(platform, STRANGER)
     risk = own["risks"][-1]
     assert risk["text"] == f"The end of instance 5d3e deletes {DATABASE}."
-    assert risk["next"][0] == "save the files first: utopia exec --instance 5d3e -- tar -cf - /app > saved.tar"
+    assert risk["next"][1] == "or name them in `discard`, if they may be lost"
     assert (own["problems"], "db.sqlite3" in json.dumps(other)) == (other["problems"], False)
 
 
@@ -310,7 +222,7 @@ def test_a_silent_agent_is_asked_once_and_delays_only_the_first_viewer(platform)
 
 
 def test_only_the_status_has_the_last_known_files_of_a_slow_host(platform, written, monkeypatch):
-    async def late(_settings, host, tasks, _kept):
+    async def late(_settings, host, tasks, _kept, _extra):
         return dict.fromkeys(tasks, asking.Seen(unknown=f"{host}: {asking.LATE}"))
 
     platform.run("5d3e")

@@ -14,7 +14,6 @@ import aiohttp
 import orjson
 
 from services.common.slowness import stretched
-from services.console.data.agents import EXTRA_SECONDS
 from services.console.errors import ConsoleError
 from services.console.platform import data_service
 from services.console.platform.context import Console
@@ -24,15 +23,20 @@ from utopia.model.container_files import hidden, written
 
 log = logging.getLogger(__name__)
 
+MOST_INSTANCES = 5  # of each process. They run the same code, and the oldest have written most
 _SECONDS = stretched(8.0)  # for the request, which goes on for the next viewer
 LATE = data_service.reason(TimeoutError())
 
 
 class Patience(NamedTuple):
-    """In seconds from the start of a request: how long callers `wait` for it, and how long its answer is `kept`."""
+    """In seconds from the start of a request: how long callers `wait` for it, and how long its answer is `kept`.
+
+    `extra`: what the client adds to the time limit of the request.
+    """
 
     wait: float
     kept: float
+    extra: float = 0.0
 
 
 STATUS = Patience(1.5, 30.0)  # each request is work for the host, and pages ask every few seconds
@@ -41,11 +45,15 @@ PLAN = Patience(3.0, 0.0)
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """The lasting files of an instance. `unknown`: why there may be others. `files`: all that it has written."""
+    """The lasting files of an instance. `unknown`: why there may be others.
+
+    `evidence`: the files that a change may be refused for. `precious`: the databases and uploads among them.
+    """
 
     folders: tuple[written.Folder, ...] = ()
     unknown: str = ""
-    files: tuple[written.File, ...] = ()
+    evidence: tuple[written.File, ...] = ()
+    precious: tuple[written.Folder, ...] = ()
 
 
 async def seen(
@@ -53,7 +61,7 @@ async def seen(
 ) -> dict[str, Seen]:
     """Return what each task on a host has written, except for one that has just stopped.
 
-    `tasks`: when each first became healthy, or an empty text. `kept`: their `data`.
+    `tasks`: when each first became healthy, or an empty text. `kept`: their `data` and `discard`.
     """
     key = ("written files", host, tuple(tasks.items()), kept, patience.kept)
 
@@ -61,7 +69,7 @@ async def seen(
         return time.monotonic()
 
     async def ask() -> dict[str, Seen]:
-        at, found = time.time(), await _asked(console.settings, host, tasks, kept)
+        at, found = time.time(), await _asked(console.settings, host, tasks, kept, patience.extra)
         if not any(each.unknown.endswith(LATE) for each in found.values()):
             paths = sorted({folder.path for each in found.values() for folder in each.folders})
             console.shared.store(_last_key(host, tasks, kept), paths, at)
@@ -85,12 +93,14 @@ def _last_key(host: str, tasks: Mapping[str, str], kept: tuple[str, ...]) -> Has
     return ("written files", host, tuple(tasks), kept)
 
 
-async def _asked(settings: Settings, host: str, tasks: Mapping[str, str], kept: tuple[str, ...]) -> dict[str, Seen]:
+async def _asked(
+    settings: Settings, host: str, tasks: Mapping[str, str], kept: tuple[str, ...], extra: float
+) -> dict[str, Seen]:
     query = [*(("task", each) for each in tasks), *(("skip", each) for each in written.SKIPPED)]
     try:
         urls, tls = data_service.access(settings, "the files of instances")
         async with (
-            aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(total=_SECONDS + EXTRA_SECONDS.get())) as session,
+            aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(total=_SECONDS + extra)) as session,
             session.get(f"{urls[host]}/v1/written", params=query, ssl=tls, allow_redirects=False) as response,
         ):
             if response.status == 400:  # an agent of 0.4.0
@@ -113,11 +123,14 @@ def _judged(answer: Mapping[str, Any], host: str, kept: tuple[str, ...], healthy
         return Seen(unknown=f"{host}: {hidden.printable(answer['error'])}")
     image = answer["image"]
     layout = hidden.layout(image.get("workdir", ""), image.get("history", ()), [image.get("command", "")])
-    files = tuple(
-        written.File(each["path"], each["is_database"], _is_of_start(each, healthy)) for each in answer["files"]
-    )
+    files = (written.File(each["path"], each["is_database"], _is_of_start(each, healthy)) for each in answer["files"])
+    lasting = written.without(files, kept)
+    # Without the time of a health check, an early file may be a user's. That is enough for a warning only.
+    unsure = {each["path"] for each in answer["files"] if each["only_at_start"] and not (healthy and "at" in each)}
+    evidence = tuple(each for each in lasting if written.is_evidence(each) and each.path not in unsure)
+    precious = written.folders((each for each in evidence if written.kind(each) != "files"), kept, layout)
     unknown = "" if answer["complete"] else "an instance has too many files"
-    return Seen(tuple(written.folders(files, kept, layout)), unknown, files)
+    return Seen(tuple(written.folders(lasting, kept, layout)), unknown, evidence, tuple(precious))
 
 
 def _is_of_start(file: Mapping[str, Any], healthy: str) -> bool:
