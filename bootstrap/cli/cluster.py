@@ -220,8 +220,8 @@ def next_steps(plan: Plan) -> list[tuple[str, str]]:
         *_sample(plan, edges),
         (f"{bootstrap} status{env}", "what runs, and what needs attention"),
         (f"{bootstrap} nodes{env}", "addresses and logins of all services"),
-        *_for_developers(plan, edges),
         *([(str(password), _KEEP_A_COPY)] if backup.is_own(plan.cluster) else []),
+        *_for_developers(plan, edges),
     ]
 
 

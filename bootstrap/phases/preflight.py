@@ -8,7 +8,7 @@ from bootstrap import preflight
 from bootstrap.base.errors import PreflightError
 from bootstrap.base.events import amount
 from bootstrap.phases import Context, PhaseResult
-from bootstrap.preflight import record
+from bootstrap.preflight import operator_secrets, record
 from bootstrap.preflight.inspection import Inspection, inspect
 from bootstrap.salt import whose_machines
 from bootstrap.topology.model import ADMIN_ROLE
@@ -20,7 +20,7 @@ def run(context: Context, phase: Phase) -> PhaseResult:
 
     Nodes that passed earlier are not checked again if nothing relevant changed.
     """
-    context.secrets.require(sorted({name for names in context.plan.secrets.values() for name in names}))
+    context.secrets.require(operator_secrets.wanted(context.plan))
     cluster, machines = context.cluster, context.machines
     findings = [*preflight.aged_certificates(cluster), *preflight.check(cluster)]
     asked = context.present(record.unknown(cluster, machines))

@@ -13,12 +13,17 @@ from bootstrap.topology.model import Cluster
 RULE = "given-secrets"
 
 
+def wanted(made: plan.Plan) -> set[str]:
+    """Return the secrets of a plan. A missing password of backups on the own machines is generated."""
+    names = {name for secrets in made.secrets.values() for name in secrets}
+    if backup.is_own(made.cluster) and not Secrets(made.env).path(backup.PASSWORD).exists():
+        names.discard(backup.PASSWORD)
+    return names
+
+
 def given_secrets(cluster: Cluster) -> Iterator[HostFinding]:
     """Report secrets that are missing, empty, or readable by others."""
-    names = {name for secrets in plan.make(cluster).secrets.values() for name in secrets}
-    if backup.is_own(cluster) and not Secrets(cluster.env).path(backup.PASSWORD).exists():
-        names.discard(backup.PASSWORD)  # the run generates it
-    for lack in Secrets(cluster.env).not_given(names):
+    for lack in Secrets(cluster.env).not_given(wanted(plan.make(cluster))):
         why = "it comes from a vendor, or must outlive the state folder, so it is not generated"
         yield HostFinding(
             ERROR, "", f"the secret {lack.path} {lack.message}", f"{lack.file}, mode 0600", why, lack.fix, RULE

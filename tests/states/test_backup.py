@@ -66,7 +66,7 @@ def test_consoles_agents_the_registry_and_the_exporter_know_it(rendered):
     assert config("backed/admin-1", "utopia-exporter")["relays"]["backup"]["url"] == "https://10.20.0.10:8090/metrics"
 
 
-@pytest.mark.parametrize(("env", "unconfigured", "old"), [("prod", 1, 0), ("backed", 0, 1), ("local", 0, 0)])
-def test_alerts(rendered, env, unconfigured, old):
+@pytest.mark.parametrize(("env", "old"), [("prod", 1), ("backed", 1), ("local", 0)])
+def test_alerts(rendered, env, old):
     rules = rendered[f"{env}/admin-1"]["files"]["/etc/prometheus/rules.yml"]
-    assert (rules.count("alert: BackupNotConfigured"), rules.count("alert: BackupOld")) == (unconfigured, old)
+    assert rules.count("alert: BackupOld") == old

@@ -16,7 +16,7 @@ from bootstrap.topology import config, plan
 
 # Setting -> a new value, and the running services that restart for it. A reload is no restart.
 CASES = {
-    "utopia-backup.destination": ("/mnt/b", "utopia-console utopia-exporter utopia-registry utopia-router"),
+    "utopia-backup.destination": ("/mnt/b", "utopia-backup"),
     "edge-address.address": ("172.30.10.99", "utopia-links utopia-router"),
     "wireguard.enabled": (True, ""),
     "alertmanager.heartbeat": (True, "alertmanager"),
@@ -39,7 +39,7 @@ CASES = {
     "utopia-registry.keep_days": (10, "utopia-registry"),
     "rsyslog.batch": (128, "rsyslog"),
 }
-QUICK = ("utopia-backup.destination", "edge-address.address", "wireguard.enabled")  # they add a role
+QUICK = ("edge-address.address", "wireguard.enabled")  # they add a role
 
 
 @pytest.fixture(scope="module")

@@ -30,6 +30,7 @@ DEBIAN = {
     "/var/lib",
     "/var/log",
 }
+OF_USERS = ("utopia-kept", "utopia-own-backups")  # they stay, like `data`
 
 
 class QuickHost(FolderHost):
@@ -72,7 +73,7 @@ def written(answer):
             found[name] = answer["files"].get(name) or str(chunk.get("contents", "x"))
     for text in answer["files"].values():
         folders = re.findall(r"(?m)^StateDirectory=(\S+)", text)
-        found |= {f"/var/lib/{folder}/state": "x" for folder in folders}
+        found |= {f"/var/lib/{folder}/state": "x" for folder in folders if folder not in OF_USERS}
     return {path: content for path, content in found.items() if path not in MERGED}
 
 

@@ -26,14 +26,14 @@ platform:
     - /usr/local/sbin/{bamboo-reload,elasticsearch-retention}
     - /var/cache/utopia
     - /var/lib/{,private/}{docker-images,edge-address,log-aggregator,log-shipper,node-proof}
-    - /var/lib/{,private/}utopia-{backup,data-seen,kept,links,pending,router,scheduler}
+    - /var/lib/{,private/}utopia-{backup,data-seen,links,pending,router,scheduler}
     - /var/log/utopia-updates.log
     - /var/tmp/utopia-salt.??????
     - /run/utopia{,-artifacts,-firewall.nft,-links,-salt-master,-salt-minion,-seals,-secrets,-states.unfinished,-waits}
     - /run/utopia-docker-{ports,version}
     - /run/utopia-{packages,states.urgent}
   users: [elasticsearch-exporter, haproxy-admin, log-shipper, utopia-console, utopia-exporter, utopia-scheduler]
-  data: [/var/lib/utopia-data]
+  data: [/var/lib/utopia-data, /var/lib/utopia-kept]
   backups: ["/var/lib/utopia-own-backups/{config,data,index,keys,locks,snapshots,wal,damaged,.incoming}"]
 
 components:

@@ -28,7 +28,7 @@ NAME = "20260102-030405"
 )
 def test_it_refuses_before_it_creates_anything(tmp_path, capsys, destination, more, message):
     settings = {backup.COMPONENT: {"destination": destination}}
-    spec = lab.changed_copy(tmp_path, "prod", lambda document: document.update(settings=settings))
+    spec = lab.changed_copy(tmp_path, "prod", lambda document: document.update(settings=settings, production=False))
 
     assert main(["backup", "--env", spec, "--rehearse", *more]) == ExitStatus.USAGE
     assert message in capsys.readouterr().err

@@ -13,6 +13,7 @@ from samples.more_topologies import with_backup
 from bootstrap.base.errors import UsageError
 from bootstrap.drivers import docker_machine, image
 from bootstrap.operations.restore.request import Options, Request
+from bootstrap.preflight import operator_secrets
 from bootstrap.topology import backup, config, firewall, plan
 from bootstrap.topology.plan import Plan
 from services.backup import settings as service
@@ -33,8 +34,17 @@ def settings_of(made: Plan) -> service.Settings:
     return service.parse({**made.node_pillar["admin-1"]["backup"]["config"], "lineage": "a"}, "the plan")
 
 
-def test_without_a_destination_nothing_has_the_role_or_its_secrets() -> None:
+def test_production_keeps_backups_on_two_of_its_machines_with_a_generated_password(tmp_path, monkeypatch) -> None:
+    monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path))
     made = plan.make(config.load("prod"))
+    service = made.node_pillar["admin-1"]["backup"]["config"]
+    assert (service["destination"], service["copy_on"]) == (backup.OWN_FOLDER, "agent-01")
+    assert [node for node, names in made.secrets.items() if backup.PASSWORD in names] == ["admin-1"]
+    assert backup.PASSWORD not in operator_secrets.wanted(made)
+
+
+def test_elsewhere_nothing_has_the_role_or_its_secrets() -> None:
+    made = plan.make(config.load("local"))
     assert not made.cluster.with_role(backup.ROLE)
     assert [name for names in made.secrets.values() for name in names if "backup" in name] == []
     assert "backup" not in made.pillar["firewall"]["callers"]
