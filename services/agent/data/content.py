@@ -11,10 +11,11 @@ from contextlib import closing, suppress
 from itertools import islice
 from pathlib import Path
 
-from services.agent.data import layout, tree
+from services.agent.data import database_files, layout, tree
 from services.agent.data.folders import Folder
 
 _MOST_NAMES, _DEEPEST, _LAST_BYTES = 1000, 8, 200
+_DATABASE_DEPTH = 4  # enough for PostgreSQL's 18/docker/PG_VERSION in a parent folder
 _SERVER = re.compile(r"[0-9].*_.*")  # VERSION_TIME, as in services/database/README.md
 _NO_FOLDER = (errno.ENOENT, errno.ENOTDIR, errno.ELOOP)
 
@@ -35,8 +36,24 @@ def has_data(part: Path, *, database: bool) -> bool:
         return bool(found)
     if used := _in_use(part):
         found = ["0_recovering", used]  # in this order: a recovery renames the first to the second
-    with closing(_entries(part / name for name in found if _SERVER.fullmatch(name))) as entries:
+    return has_files(part / name for name in found if _SERVER.fullmatch(name))
+
+
+def has_files(folders: Iterable[Path]) -> bool:
+    """Return whether anything but empty folders is below these. Raise OSError."""
+    with closing(_entries(folders)) as entries:
         return any(is_data or count == _MOST_NAMES for count, is_data in enumerate(entries))
+
+
+def has_database(part: Path) -> bool:
+    """Return whether one of the first names near the top is the file of a database. Raise OSError."""
+    paths: list[tuple[str, ...]] = [(name,) for name in names(part)]
+    for path in paths:  # it grows, so the upper levels come first
+        if database_files.is_database(path):
+            return True
+        if len(path) < _DATABASE_DEPTH and len(paths) < _MOST_NAMES:
+            paths += [(*path, name) for name in names(part.joinpath(*path))]
+    return False
 
 
 def _in_use(part: Path) -> str:

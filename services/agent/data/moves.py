@@ -2,8 +2,9 @@
 
     GET    /room             {"exists", "bytes", "free"}; `bytes` is null if counting takes too long
     GET    /size             the same, with as much time as it needs
-    GET    /lost             {"lost", "missing", "had"} (data/loss.py); a loss is also in /room. DELETE accepts it.
+    GET    /lost             the report of data/loss.py; a loss is also in /room. DELETE accepts it.
                              The header Utopia-Record has the console's {"had", "database", "may_be_empty"}
+    PUT    /left/HOST        the data is on that host now, so nothing starts here (data/departure.py)
     PUT    /hold/MOVE        {"renewed", "in_use"}: no container starts on the folder. DELETE ends this
     GET    /files/MOVE       the stream (data/stream.py), if this move holds the folder and no container uses it
     GET    /checksum/MOVE    {"entries", "checksum"}, under the same condition
@@ -46,6 +47,7 @@ SILENT_SECONDS = 120.0  # the other host's disk may be busy
 BEAT_SECONDS = 5.0
 _COUNT_SECONDS = 3600.0
 _REQUEST = re.compile(PATH + r"/([^/]+/[^/]+)/([a-z]+)(?:/([0-9a-f]{32}))?(?:/([0-9]{1,20}))?")
+_LEFT = re.compile(PATH + r"/([^/@]+/[^/@]+)/left/([\w.-]{1,253})")
 _SWAP = re.compile(PATH + r"/([^/@]+/[^/@]+)/swap/([0-9a-f]{32})/([0-9]{1,20})/([0-9]{8}-[0-9]{6})")
 
 
@@ -65,17 +67,23 @@ class Moves:
 
     def answer(self) -> bool:
         """Answer the request. Return False if it is none of the above. Raise OSError and VoidError."""
-        found = _REQUEST.fullmatch(self._http.path) or _SWAP.fullmatch(self._http.path)
+        path = self._http.path
+        found = _LEFT.fullmatch(path) or _REQUEST.fullmatch(path) or _SWAP.fullmatch(path)
         folder = folders.named(self._root, found[1]) if found else None
         if found is None or folder is None or (folder.label and self._http.command != "GET"):
             return False
         self._http.connection.settimeout(SILENT_SECONDS)
         tickets = self._tickets
-        if tickets and self._http.command == "POST" and self._http.path.endswith("/ticket"):
+        if tickets and self._http.command == "POST" and found.re is _REQUEST and path.endswith("/ticket"):
             self._work(lambda: {"ticket": tickets.issue(folder)})
             return True
         with tickets.spent(folder) if tickets else contextlib.nullcontext():
-            return self._swap(folder, found) if found.re is _SWAP else self._copy(folder, found)
+            return {_LEFT: self._leave, _REQUEST: self._copy, _SWAP: self._swap}[found.re](folder, found)
+
+    def _leave(self, folder: Folder, found: re.Match[str]) -> bool:
+        if self._http.command == "PUT":
+            self._work(lambda: data_loss.leave(folder, found[2]))
+        return self._http.command == "PUT"
 
     def _copy(self, folder: Folder, found: re.Match[str]) -> bool:
         name, inode = found[3] or "", found[4] or ""
