@@ -114,11 +114,13 @@ async def _size(console: Console, app: str, source: str, *, is_database: bool) -
             *ways,
             cause=str(error),
         ) from error
+    if host := found.get("moved_to"):
+        raise unchanged(f"the data of {app} has moved from {source} to {host}", 409, f"utopia why -a {app}")
     if not found["exists"]:
         raise unchanged(
             f"{source} has no data of {app}", 409, f"ask an operator whether {source} has lost a disk", *ways
         )
-    if found.get("missing"):  # the other host would take the remains for the data
+    if found.get("missing") or found.get("down"):  # the other host would take the remains for the data
         raise unchanged(f"the data folder of {app} on {source} was lost", 409, f"utopia why -a {app}")
     return None if found["bytes"] is None else int(found["bytes"])
 

@@ -153,10 +153,10 @@ async def _state(console: Console, name: str) -> Json:
     )
     answering = await serving.releases(attribution, found)
     failure = "" if row["deploying"] else serving.failure(found, live, answering)
-    lost_on = await lost_data.host(console, found)
+    loss = await lost_data.find(console, found)
     return {
-        **last_known.in_row(row, [*late, *(() if lost_on else lost_data.missed(console, found))]),
-        "problem": lost_data.SHORT if lost_on else row["problem"] or failure,
+        **last_known.in_row(row, [*late, *(() if loss else lost_data.missed(console, found))]),
+        "problem": loss.short if loss else row["problem"] or failure,
         "failure": failure,
         "serving": answering,
         **({"canary": active.canary} if active and active.canary else {}),

@@ -83,8 +83,8 @@ async def gather(console: Console, name: str) -> Situation:
     failure = serving.failure(app, live, await serving.releases(Attribution(console, name), app)) if failed else ""
     if not (undone or failure):
         undone = serving.last_failed(releases)
-    lost_host, lost_data_on, last_output = await asyncio.gather(  # on a dead host, each takes its whole time
-        explain_lost_host.problem(console, app), lost_data.host(console, app), evidence.last_output(console, app)
+    lost_host, loss, last_output = await asyncio.gather(  # on a dead host, each takes its whole time
+        explain_lost_host.problem(console, app), lost_data.find(console, app), evidence.last_output(console, app)
     )
     return Situation(
         failure=failure,
@@ -106,7 +106,7 @@ async def gather(console: Console, name: str) -> Situation:
         drains=await drains.known(console),
         broken_hosts=await drains.failing(console),
         has_backups=console.settings.backup is not None,
-        lost_data_on=lost_data_on,
+        loss=loss,
         lost_host=lost_host,
         last_output=last_output,
         lost_image=live is not None and any([await evidence.lost_image(console, each) for each in sorted(spec.images)]),

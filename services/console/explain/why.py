@@ -73,7 +73,7 @@ class Situation:
     failure: str = ""  # that `release` failed and was not rolled back, and what serves instead
     broken_hosts: failing_hosts.Failing = field(default_factory=dict)
     lost_image: bool = False  # the registry lacks that of `release`
-    lost_data_on: str = ""  # the host whose folder replaces a lost one
+    loss: lost_data.Loss | None = None  # of its data folder
     last_output: Sequence[str] = field(default=(), repr=False)  # of the ended instance. Other teams must not see it
     has_backups: bool = True  # the environment has a destination
     lost_host: Problem | None = None  # the only host that can run it does not answer
@@ -99,8 +99,8 @@ def explain(situation: Situation) -> Json:
         problems = problems or [_unexplained(situation, len(serving))]
         problems = _only_host(situation) or problems  # the others are its effects
     problems = [*risks.shared_data(app), *problems, *routing.refused(situation.unrouted), *_requests(situation)]
-    if situation.lost_data_on:
-        problems = lost_data.explained(app, situation.lost_data_on, problems, has_backups=situation.has_backups)
+    if situation.loss:
+        problems = lost_data.explained(app, situation.loss, problems, has_backups=situation.has_backups)
     settings = situation.settings or specs.unrecorded(app).application
     problems = [replace(each, next=reworded(settings, each.next)) for each in problems]
     notes = [_undone(situation.undone, situation.undone_cause)] if situation.undone else []
@@ -142,8 +142,8 @@ def _title(situation: Situation, serving: int) -> str:
         parts.append(f"restarted {duration(ended)} ago")
     if situation.failing:
         parts.append(str(situation.failing))
-    if situation.lost_data_on:
-        parts.append(lost_data.SHORT)
+    if situation.loss:
+        parts.append(situation.loss.short)
     if situation.queue and serving:
         parts.append(f"{situation.queue.get('count', 0)} waiting")
     if situation.deploying:
@@ -346,6 +346,6 @@ def _changed(situation: Situation) -> list[tuple[str, str]]:
 
 
 def _back(situation: Situation) -> list[str]:
-    if not situation.previous or not situation.may_return or situation.lost_data_on:
+    if not situation.previous or not situation.may_return or situation.loss:
         return []
     return [f"utopia rollback {situation.previous.release}    return to release {situation.previous.release}"]

@@ -11,6 +11,7 @@ from services.console.platform.context import Console
 from services.console.records import folders
 from services.console.records.facts import Facts
 from services.console.records.spec import Spec
+from services.console.rules import forgotten_data
 from services.console.rules.finding import Finding
 from utopia.model.databases import server
 
@@ -18,11 +19,16 @@ _SECONDS = stretched(5.0)
 
 
 async def findings(console: Console, facts: Facts, spec: Spec) -> list[Finding]:
-    """Return the refusal, unless the present host reports that it has no data. Raise AwayError."""
+    """Return what is wrong with the host for `data`. Raise AwayError."""
+    return await _of_place(console, facts, spec) or await forgotten_data.findings(console, facts, spec)
+
+
+async def _of_place(console: Console, facts: Facts, spec: Spec) -> list[Finding]:
+    """Return the refusal, unless the present host reports that it has no data."""
     app, old, new = facts.app, facts.data_host, spec.host
     if not (spec.application.data and old and new and old != new):
         return []
-    on_old, on_new = await asyncio.gather(_has_data(console, app, old), _has_data(console, app, new))
+    on_old, on_new = await asyncio.gather(_has_data(console, app, old), _has_data(console, app, new, is_new=True))
     if on_old is False and not await folders.had_data(console.store, app, old):
         return []
     move, restore = f"utopia data move {app}", f"utopia data restore -a {app}"
@@ -46,10 +52,12 @@ async def findings(console: Console, facts: Facts, spec: Spec) -> list[Finding]:
     return [Finding("place", f"`place` names {new}, but the data of {app} is on {old}", cause, tuple(steps))]
 
 
-async def _has_data(console: Console, app: str, host: str) -> bool | None:
+async def _has_data(console: Console, app: str, host: str, *, is_new: bool = False) -> bool | None:
     """Return whether the folder has files or has lost them, or None if the host does not answer."""
     try:
         answer = await data_service.about_loss(console.settings, "GET", host, app, _SECONDS, record={})
     except ConsoleError:
         return None
+    if is_new and answer.get("moved_to"):  # the mark outlasts its folder
+        return bool(answer["had"])
     return bool(answer["lost"] or answer.get("had", True))

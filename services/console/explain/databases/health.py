@@ -90,15 +90,15 @@ async def _of_one(
     console: Console, app: App, own: server.Server, reports: _Reports, *, brief: bool, hurried: bool
 ) -> Health:
     """Query all sources at once: on a dead host, each takes its whole time."""
-    known, lost_on, loss = await asyncio.gather(
+    known, lost, loss = await asyncio.gather(
         reports,
         _lost_within(console, app, asking.BRIEF) if hurried else _lost_on(console, app, reports, brief=brief),
         lost_host.problem(console, app) if app.wanted and not brief else asyncio.sleep(0),
     )
     report = known.get(app.id[1:], Report())
-    if lost_on:
-        loss = lost_data.explained(app, lost_on, has_backups=console.settings.has_backups)[0]
-        return Health(app, own, lost_on, report, UNHEALTHY, LOST, lost_data.SHORT, loss)
+    if lost:
+        loss = lost_data.explained(app, lost, has_backups=console.settings.has_backups)[0]
+        return Health(app, own, lost.host, report, UNHEALTHY, LOST, lost.short, loss)
     host = next((each.host for each in app.instances), drains.pinned_to(app.definition))
     if loss:
         return Health(app, own, host, report, UNHEALTHY, DOWN, f"its host {host} does not answer", loss)
@@ -113,18 +113,18 @@ async def named(
     return await of(console, apps, brief=brief, hurried=hurried)
 
 
-async def _lost_on(console: Console, app: App, reports: _Reports, *, brief: bool) -> str:
+async def _lost_on(console: Console, app: App, reports: _Reports, *, brief: bool) -> lost_data.Loss | None:
     """Keep a dead host from delaying a list. Without a report, its database is not called healthy anyway."""
     report = (await reports).get(app.id[1:]) if brief else None
     return await _lost_within(console, app, _BRIEF if brief and (report is None or report.unknown) else None)
 
 
-async def _lost_within(console: Console, app: App, seconds: float | None) -> str:
+async def _lost_within(console: Console, app: App, seconds: float | None) -> lost_data.Loss | None:
     try:
         async with asyncio.timeout(seconds):
-            return await lost_data.host(console, app)
+            return await lost_data.find(console, app)
     except TimeoutError:
-        return ""
+        return None
 
 
 def _verdict(app: App, report: Report) -> tuple[str, str, str]:

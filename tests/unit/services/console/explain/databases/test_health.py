@@ -117,10 +117,10 @@ def test_the_image_of_0_4_0_passes_unless_its_disk_is_full(shop):
 
 
 def test_lost_data(shop, monkeypatch):
-    async def host(_console, app):
-        return "agent-1" if app.id == "/shop/db" else ""
+    async def find(_console, app):
+        return lost_data.Loss("agent-1") if app.id == "/shop/db" else None
 
-    monkeypatch.setattr(lost_data, "host", host)
+    monkeypatch.setattr(lost_data, "find", find)
     check_everywhere(console := shop(said()), "unhealthy", "lost")
     assert "restore" not in str(why(console, "shop/cart")["problems"]), "the environment has no backups"
     console = shop(said(), backup=Endpoints(("https://127.0.0.1",)))

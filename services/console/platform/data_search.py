@@ -1,0 +1,49 @@
+"""Search all hosts for the `data` folder of an application. A restore of ZooKeeper can forget where it is."""
+
+from __future__ import annotations
+
+import asyncio
+from dataclasses import dataclass, field
+
+import aiohttp
+import orjson
+
+from services.common.slowness import stretched
+from services.console.platform import data_service
+from services.console.settings import Settings
+
+SECONDS = stretched(4.0)  # for each host. A dead one delays a first deployment this long
+_AT_ONCE = 200
+
+
+@dataclass(frozen=True, slots=True)
+class Found:
+    """`hosts`: their folder has data, or has lost it, and no move has left it. `silent`: they gave no answer."""
+
+    hosts: list[str] = field(default_factory=list)
+    silent: list[str] = field(default_factory=list)
+
+
+async def search(settings: Settings, app: str) -> Found:
+    """Return what the hosts report on TEAM/NAME. Raise ConsoleError if this console has no access to them."""
+    urls, tls = data_service.access(settings, "the data folders")
+    found, turns = Found(), asyncio.Semaphore(_AT_ONCE)
+
+    async def ask(host: str) -> None:
+        try:
+            async with (
+                turns,
+                asyncio.timeout(SECONDS),
+                session.get(f"{urls[host]}/v1/moves/{app}/lost", allow_redirects=False) as response,
+            ):
+                answer = orjson.loads(await response.read())
+        except (aiohttp.ClientError, TimeoutError, ValueError):
+            answer = {}
+        if "lost" not in answer:
+            found.silent.append(host)
+        elif answer.get("had") and not answer.get("moved_to"):
+            found.hosts.append(host)
+
+    async with aiohttp.ClientSession(connector=aiohttp.TCPConnector(ssl=tls, limit=0, force_close=True)) as session:
+        await asyncio.gather(*map(ask, urls))
+    return Found(sorted(found.hosts), sorted(found.silent))
