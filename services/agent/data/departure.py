@@ -15,7 +15,7 @@ from services.agent.data.folders import Folder
 
 def target(folder: Folder) -> str:
     """Return the host to which the data has gone, or an empty text. Raise OSError."""
-    return next((file.read_text() for file in _files(folder) if file.is_file()), "")
+    return next((file.read_text(errors="replace") for file in _files(folder) if file.is_file()), "")
 
 
 def mark(folder: Folder, host: str) -> None:

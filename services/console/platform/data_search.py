@@ -18,9 +18,10 @@ _AT_ONCE = 200
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """`hosts`: their folder has data, or has lost it, and no move has left it. `silent`: they gave no answer."""
+    """`hosts` have a folder with data that no move has left. `vanished` have lost one. `silent` gave no answer."""
 
     hosts: list[str] = field(default_factory=list)
+    vanished: list[str] = field(default_factory=list)
     silent: list[str] = field(default_factory=list)
 
 
@@ -42,8 +43,8 @@ async def search(settings: Settings, app: str) -> Found:
         if "lost" not in answer:
             found.silent.append(host)
         elif answer.get("had") and not answer.get("moved_to"):
-            found.hosts.append(host)
+            (found.vanished if answer.get("missing") else found.hosts).append(host)
 
     async with aiohttp.ClientSession(connector=aiohttp.TCPConnector(ssl=tls, limit=0, force_close=True)) as session:
         await asyncio.gather(*map(ask, urls))
-    return Found(sorted(found.hosts), sorted(found.silent))
+    return Found(sorted(found.hosts), sorted(found.vanished), sorted(found.silent))

@@ -60,8 +60,8 @@ async def _search(console: Console, facts: Facts, spec: Spec) -> Found:
 def _certain(facts: Facts, found: Found) -> str:
     """If a release has had `data`, the team has deleted the current folder. The one that is left is an older copy."""
     had_data = any(each.spec and load(each.spec).application.data for each in facts.releases)
-    is_certain = len(found.hosts) == 1 and not had_data
-    return found.hosts[0] if is_certain else ""
+    hosts = found.hosts or found.vanished  # the disk may only be unmounted
+    return hosts[0] if len(hosts) == 1 and not had_data else ""
 
 
 def _elsewhere(app: str, spec: Spec, hosts: list[str]) -> Finding:
@@ -85,7 +85,8 @@ async def _of_host(console: Console, facts: Facts, spec: Spec) -> Finding | None
     except ConsoleError as error:  # the start waits for the leader's record
         log.info("%s: %s: %s", app, error.what, error.cause)
         return None
-    if not answer.get("down"):
+    # `data remove` finds a missing folder only on a recorded host. The failed start will record this one.
+    if not answer.get("down") or (answer["missing"] and on != facts.data_host):
         return None
     remove = f"utopia data remove -a {app} --host {on}"
     if moved_to := answer["moved_to"]:

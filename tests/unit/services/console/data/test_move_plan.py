@@ -33,7 +33,8 @@ def served(tmp_path_factory):
 @pytest.fixture
 def hosts(served):
     for agent in served[0].values():
-        shutil.rmtree(agent.root, ignore_errors=True)
+        for folder in agent.root.parent.glob(f"{agent.root.name}*"):
+            shutil.rmtree(folder)
     served[0]["agent-1"].store(APP)
     return served[0]
 

@@ -19,9 +19,9 @@ from services.common.accounts.people import ACTIONS, ON_REQUEST
 from services.common.accounts.robots import Owner, Robots
 from services.console import audit
 from services.console.api import limits
-from services.console.data import restore_plan, room
+from services.console.data import removal, restore_plan, room
 from services.console.errors import ConsoleError, Exit
-from services.console.records import data_hosts, history, running
+from services.console.records import history, running
 from services.console.releases import plan as planning_module
 from services.console.releases.request import Request
 from services.console.settings import Endpoints
@@ -192,7 +192,7 @@ def test_the_release_and_the_audit_name_the_backup(planning):
 
 def start_anew(planning, data):
     asyncio.run(planning.do("remove"))
-    asyncio.run(data_hosts.forget(planning.console.store, APP, "agent-1"))
+    asyncio.run(removal.remove(planning.console, APP, "agent-1"))
     asyncio.run(planning.deploy(data=data))
 
 

@@ -71,6 +71,15 @@ def test_a_deployment_returns_to_the_folder(platform, hosts, host):
     assert platform.host == host
 
 
+@pytest.mark.parametrize("host", [ONE, TWO])
+def test_a_deployment_returns_to_a_disk_that_is_not_mounted(platform, hosts, host):
+    hosts[host].start_anew(APP)
+    shutil.rmtree(hosts[host].root)
+    deploy(platform)
+    assert platform.host == host
+    assert loss.report(Folder(hosts[host].root, APP))["down"]
+
+
 def test_a_stale_copy_does_not_count(platform, hosts):
     move(hosts)
     refused(f"has data on {TWO}", deploy, platform, ONE)
