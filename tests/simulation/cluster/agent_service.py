@@ -87,7 +87,12 @@ class AgentService:
                 self._tickets[app] = uuid.uuid4().hex
                 return {"ticket": self._tickets[app]}
             case "GET", "lost":
-                return {"lost": False}
+                moved_to, had = disk.left.get(app, ""), ["original"] if app in disk.folders else []
+                return {"lost": bool(moved_to), "down": bool(moved_to), "moved_to": moved_to, "had": had}
+            case "DELETE", "lost":
+                return {"lost": bool(disk.left.pop(app, ""))}
+            case "PUT", "left", host:
+                return disk.left.update({app: host})
             case "PUT", "hold", move:
                 return disk.hold(app, move)
             case "DELETE", "hold", move:

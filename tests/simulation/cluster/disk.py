@@ -24,6 +24,7 @@ class Disk:
     def __init__(self, host):
         self.host, self.folders, self.observers = host, {}, []
         self._copies, self._holds = {}, {}
+        self.left = {}  # the host to which each application's data has gone
 
     def mount(self, container):
         folder = self.folders.setdefault(container.app, Folder())
@@ -70,6 +71,7 @@ class Disk:
         if not self._has(app, inode):
             _require(app not in self.folders, f"this host has data of {app} already")
             self.folders[app] = self.copy(app, copy)
+        self.left.pop(app, None)
         self.discard(app)
 
     def swap(self, app, copy, inode, moment):

@@ -90,6 +90,8 @@ class Mesos(MesosSimulator):
             self.update(task, "TASK_FAILED", message=MISSING_IMAGE)
         elif container.has_data and disk.holder(container.app):
             self.update(task, "TASK_FAILED", message="The data folder is being moved to another host")
+        elif container.has_data and container.app in disk.left:
+            self.update(task, "TASK_FAILED", message="The data has moved to another host")
         else:
             container.folder = disk.mount(container) if container.has_data else None
             self.containers[task.id] = container

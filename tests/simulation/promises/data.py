@@ -5,6 +5,7 @@ from utopia.model.definition.previews import name_in
 WRITERS = "data has two writers"
 DELETED = "data is deleted without a request"
 LOST = "an instance lacks rows that were written"
+STALE = "a move leaves a folder on which an instance could start"
 
 
 class Check:
@@ -44,6 +45,9 @@ class Check:
     def _ended(self, change):
         world, app = self._world, change.app
         now = world.stored.definitions(app).get(app)
+        if change.do == "move" and now and now.release == change.release and not world.faults.past:
+            usable = [host for host, disk in world.disks.items() if app in disk.folders and app not in disk.left]
+            self._expect(len(usable) == 1, STALE, app, usable)
         if change.do == "restore" and now and now.release == change.release:
             self._rows[app] = set(world.backups.rows[change.journal["move"]["backup"]])
             for container in world.mesos.of(app):
