@@ -242,7 +242,7 @@ def test_a_lost_folder_is_reported_until_it_is_restored(database: Database) -> N
     app = database.document("data", "list")["folders"][0]["app"]
     database.utopia("scale", "0")
     database.env.on(FIRST, f"mv {data_folder(app)} /var/lib/utopia-data/.taken")
-    database.utopia("scale", "1")
+    assert "utopia data accept" in database.utopia("scale", "1", status=Exit.INVALID)
 
     assert "folder was lost" in database.utopia("data", "backup", status=Exit.PROBLEM)
 
@@ -252,6 +252,7 @@ def test_a_lost_folder_is_reported_until_it_is_restored(database: Database) -> N
     lab.wait_for("the loss in status", lambda: b"folder was lost" in shown("status"), within=60, every=1)
     lab.wait_for("the loss in why", lambda: b"utopia data accept" in shown("why"), within=60, every=1)
     database.utopia("data", "restore", "--yes")
+    database.utopia("scale", "1")
     assert database.rows() == saved
     assert database.document("data", "accept")["accepted"] is False
 

@@ -94,6 +94,7 @@ def test_data_leaves_a_drained_host(utopia: Utopia, marathon: MarathonApi) -> No
         marathon.ask("DELETE", f"/v2/drains/{old}")
     (new,) = folders(utopia).keys() - {old}
     assert folders(utopia) == {old: "left behind", new: "in use"}
+    assert on_node(old, "cat /var/lib/utopia-data/.left/move:counter") == new
     assert on_node(new, FACTS, timeout=300) == facts
     stale = on_node(old, f"wc -l < {FOLDER}/count")
     assert counted(new) > int(stale)

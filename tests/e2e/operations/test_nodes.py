@@ -79,9 +79,9 @@ def database(load: Load, agent: str) -> Iterator[Callable[[], list[str]]]:
     load.marathon.create({**app, "cmd": f"echo $MESOS_TASK_ID >>/data/starts; {app['cmd']}"})
     yield lambda: on_node(agent, f"cat {data_folder(DATABASE)}/starts").split()
     load.marathon.remove(f"/{DATABASE}")
-    on_node(
-        agent, f"rm -rf {data_folder(DATABASE)} /var/lib/utopia-data-seen/{DATABASE.replace('/', ':')}@*", check=False
-    )
+    # As `utopia data remove` leaves it. A host without this file would learn from the console that data is missing.
+    memory = f"/var/lib/utopia-data-seen/{DATABASE.replace('/', ':')}@json"
+    on_node(agent, f"""rm -rf {data_folder(DATABASE)}; echo '{{"complete": true}}' >{memory}""", check=False)
 
 
 def test_a_drain_moves_the_instances_and_lasts_until_resume(load: Load) -> None:
