@@ -110,11 +110,12 @@ def test_without_data_nothing_moves(planning, hosts):
 
 
 @pytest.mark.parametrize("place", [None, ON_FIRST])
-def test_no_later_release_returns_to_the_old_copy(planning, place):
+def test_no_later_release_returns_to_the_old_copy(planning, hosts, place):
     async def scenario():
         for number in (2, 3):
             await planning.deploy(data="/data", image=f"example/cart:{number}", place=place)
         await move(planning)
+        hosts["agent-2"].store(APP)
         assert not (await planning.deploy(data="/data", image="example/cart:3", place=place))["changed"]
         await planning.do("rollback")
         assert (planning.host, planning.live["container"]["docker"]["image"]) == ("agent-2", "example/cart:2")
