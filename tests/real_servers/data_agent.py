@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import logging
-import shutil
 import socket
 import socketserver
 import threading
@@ -39,11 +38,11 @@ class Agent:
         return self.root / app
 
     def start_anew(self, app: str) -> None:
-        """Delete the folder by hand, if there is one, and create it as a start does."""
-        if (self.root / app).exists():
-            shutil.rmtree(self.root / app)
+        """Empty the folder by hand, if there is one, and fill it as a start does."""
+        (file := self.root / app / "file").unlink(missing_ok=True)
         with loss.watched(folders.Folder(self.root, app)):
-            self.store(app)
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_bytes(b"x")
 
 
 @contextmanager

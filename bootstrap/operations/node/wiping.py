@@ -37,10 +37,14 @@ for unit in *.timer *.socket *.path *.service; do
     fi
 done
 """
-# Tasks outlive their agent, and their containers have the secrets of applications.
+# Tasks outlive their agent, and their containers have the secrets of applications. What they wrote stays.
 STOP_TASKS = """\
 systemctl kill --kill-who=all --signal=KILL mesos-agent 2>/dev/null || true
 if docker info >/dev/null 2>&1; then
+    if systemctl cat utopia-kept.service >/dev/null 2>&1; then
+        docker ps --quiet --filter 'name=^/?mesos-' | xargs -r docker kill >/dev/null || true
+        systemctl restart utopia-kept.service || echo "the files of ended containers were not kept" >&2
+    fi
     docker ps --all --quiet --filter 'name=^/?(mesos-|utopia-proof$)' | xargs -r docker rm --force --volumes >/dev/null
 fi
 nft delete table inet utopia-links 2>/dev/null || true

@@ -129,5 +129,10 @@ def _copy(file: Held) -> int:
     return copy
 
 
+def is_database(path: tuple[str, ...]) -> bool:
+    """Return whether the name of this file shows a database."""
+    return bool(path[-1] in (*_SERVERS, "dump.rdb") or _SINGLE.fullmatch(path[-1])) and not _is_cache(path)
+
+
 def _is_cache(path: tuple[str, ...]) -> bool:
     return any(map(_CACHE.fullmatch, path))

@@ -86,6 +86,8 @@ class _Work:
     def _exists(self, app: Application) -> bool:
         with self._checks[self._host(app)]:
             room = self._agents.ask("GET", app.host, f"/v1/moves/{app.id}/room")
+        if room.get("moved_to"):
+            raise AgentError(app.host, f"the data has moved to {room['moved_to']}; run `utopia why -a {app.id}`")
         if room.get("lost"):  # a copy of the new folder would push out those with the data
             ways = f"run `utopia data restore -a {app.id}`, or give up its data with `utopia data accept -a {app.id}`"
             raise AgentError(app.host, f"the folder was lost or emptied; {ways}")

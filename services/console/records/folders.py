@@ -34,6 +34,11 @@ def engine_of(app: App) -> str:
     return found.engine if found else ""
 
 
+def stays_down(app: App, answer: Json) -> bool:
+    """Return whether the host lets nothing start on the folder. Agents up to 0.6.0 stop only databases."""
+    return bool(answer["lost"] and answer.get("down", engine_of(app)))
+
+
 async def exchange(console: Console, app: App, method: str = "GET", seconds: float = 8.0, **more: bool) -> Json:
     """Send the record to the host, store its answer, and return that. DELETE accepts a loss. Raise ConsoleError."""
     store, name, host = console.store, app.id[1:], host_of(app)
@@ -46,8 +51,7 @@ async def exchange(console: Console, app: App, method: str = "GET", seconds: flo
     # Agents up to 0.4.0 name no parts. No backup has previews, so they start anew after a restore of the platform.
     if "had" in answer and labels.PREVIEW not in app.labels:
         with contextlib.suppress(AwayError):  # the next exchange stores it
-            has_left = bool(hosts.keys() - {host}) and await _stays(store, name, host)
-            new = {each: had for each, had in (({} if has_left else hosts) | {host: answer["had"]}).items() if had}
+            new = {each: had for each, had in (hosts | {host: answer["had"]}).items() if had}
             if new != hosts:
                 await _write(store, name, new, revision)
     return answer
@@ -58,8 +62,19 @@ async def had_data(store: Store, app: str, host: str) -> bool:
     return host in (await _read(store, app))[0]
 
 
+async def parts(store: Store, app: str, host: str) -> list[str]:
+    """Return the parts of the folder on this host that have had data. Raise AwayError."""
+    return (await _read(store, app))[0].get(host, [])
+
+
+async def former_hosts(store: Store, app: str, host: str) -> list[str]:
+    """Return the hosts in the record that TEAM/NAME has left for this one. Raise AwayError."""
+    others = sorted((await _read(store, app))[0].keys() - {host})
+    return others if others and await _stays(store, app, host) else []
+
+
 async def forget(store: Store, app: str, host: str) -> None:
-    """Record that the team has removed this folder. Raise AwayError."""
+    """Drop a folder that the team has removed, or that is marked as left. Raise AwayError."""
     while True:
         hosts, revision = await _read(store, app)
         if hosts.pop(host, None) is None or await _write(store, app, hosts, revision):

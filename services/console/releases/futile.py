@@ -33,8 +33,8 @@ async def obstacle(console: Console, request: Request, facts: Facts, drafted: Dr
     if stopped := drained.stopped(live, await drains.known(console)):
         return _finding(spec.application, stopped[0], refuses=False)
     lost_data.forget(console, live)  # a restart would end the only process that still has freshly deleted files
-    of_host, of_folder = await asyncio.gather(lost_host.problem(console, live), lost_data.of_database(console, live))
-    found = of_host or of_folder
+    of_host, of_folder = await asyncio.gather(lost_host.problem(console, live), lost_data.obstacle(console, live))
+    found = of_host or (of_folder if spec.application.data else None)
     return _finding(spec.application, found, refuses=not of_host) if found else None
 
 

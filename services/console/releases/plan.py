@@ -45,7 +45,18 @@ from services.console.releases import (
 )
 from services.console.releases.draft import Draft
 from services.console.releases.request import Request
-from services.console.rules import checks, data, data_host, house, neighbours, new_data, ownership, surroundings, trial
+from services.console.rules import (
+    checks,
+    data,
+    data_host,
+    forgotten_data,
+    house,
+    neighbours,
+    new_data,
+    ownership,
+    surroundings,
+    trial,
+)
 from services.console.rules.finding import Finding, Proposal, refuse
 from services.console.rules.image import is_of_team
 from utopia.model.definition import trees
@@ -302,6 +313,8 @@ async def _first_host(
         return ""
     if facts.live is None and (host := await recovery.host_of_newer(console, facts.app)):
         return host  # a restore has forgotten the application, but it still runs on its data
+    if host := await forgotten_data.host(console, facts, spec):
+        return host
     if holders:
         return holders[0].instance.host
     for each in new_data.running(facts)[:1]:  # it may have files that its host has not reported

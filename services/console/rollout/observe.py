@@ -70,7 +70,7 @@ async def answer(console: Console, snapshot: Snapshot, question: questions.Quest
         case questions.Shortage(app):
             found = shortage(console, app)
         case questions.LostData(app):
-            found = lost_data.of_database(console, app)
+            found = lost_data.obstacle(console, app)
         case questions.Edges(settings):
             found = _probe(console, job, settings)
         case questions.Visit(settings, failing):

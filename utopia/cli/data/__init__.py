@@ -131,7 +131,7 @@ def _accept(args: argparse.Namespace, screen: Screen) -> int:
     if answer.get("may_be_empty"):
         screen.line(f"{app} may empty the folders on {answer['host']} that were reported, or are empty now.")
     elif answer["accepted"]:
-        screen.line(f"{app} keeps its new folder on {answer['host']}. Backups save it from now on.")
+        screen.line(f"{app} goes on with its present folder on {answer['host']}. Backups save it from now on.")
     else:
         screen.line(f"{answer['host']} reports no lost folder of {app}. Nothing was changed.")
     return Exit.OK

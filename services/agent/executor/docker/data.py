@@ -23,7 +23,7 @@ from services.agent.executor.docker import image as docker_image
 from services.agent.executor.docker import predecessor, trees
 from services.agent.executor.docker.client import DockerClient
 from services.agent.executor.task import TaskError
-from services.agent.values import Json
+from services.agent.values import Json, plain_variables
 
 STARTS = Path("/run/utopia-data-starts")  # a lock for each folder. It has the inode of a folder that we have divided
 _SERVICE = Path("/etc/utopia-data/config.json")  # without the data service, no console can send its record
@@ -37,11 +37,21 @@ def is_database(task: Json) -> bool:
 
 
 def announce(task: Json, root: Path = data_folders.ROOT) -> None:
-    """Let the host learn whether the database of a TaskInfo has had data, before `prepare` creates an empty one."""
-    if is_database(task):
-        for volume in task["container"].get("volumes", []):
-            if folder := _folder(volume, root):
-                loss.expect_database(folder, _RECORD_SECONDS if _SERVICE.exists() else 0)
+    """Let the host learn whether the folder of a TaskInfo has had data, before `prepare` creates an empty one.
+
+    Raise TaskError if it cannot.
+    """
+    app = plain_variables(task.get("command") or {}).get("MARATHON_APP_ID")
+    for volume in task["container"].get("volumes", []):
+        if folder := _folder(volume, root):
+            # The consoles have records only of applications that write to their own folder.
+            is_own = app in (None, f"/{folder.app}") and volume["host_path"] == str(folder.path)
+            waits = is_own and volume.get("mode") != "RO" and _has_consoles()
+            loss.expect(folder, _RECORD_SECONDS if waits else None, database=is_database(task))
+
+
+def _has_consoles() -> bool:
+    return _SERVICE.exists() and bool(json.loads(_SERVICE.read_bytes())["consoles"])
 
 
 @contextmanager

@@ -1,7 +1,7 @@
 """Give a stopped application another folder: its own on another host, or one from a backup.
 
-The old folder is only read or set aside, so each failure can return to it. A restore to another host sends no request
-to the old one, which may be dead.
+The old folder is only read or set aside, so each failure can return to it. A restore to another host needs no answer
+from the old one, which may be dead.
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ from services.console.rollout import questions
 from services.console.rollout.decide import ending, parts
 from services.console.rollout.decide.turn import Turn
 from services.console.rollout.snapshot import Part
-from utopia.model.definition.labels import DATABASE
+from utopia.model.definition.labels import ALONE, DATABASE
 
 BACK_SECONDS = 120.0  # that a rollback may take at least without progress
 
@@ -22,9 +22,10 @@ def wait(turn: Turn, part: Part, what: str) -> None:
     journal, app, patience = turn.journal, part.app, max(turn.job.patience, BACK_SECONDS)
     left = next(iter(parts.deployments(turn, part)), journal.back or journal.deployment)
     # A removal starts nothing, and a failed restore has yet to put the former folder back.
-    starts_database = app and app.wanted and DATABASE in app.labels and not (turn.job.kind.removes or turn.job.target)
-    if app and starts_database and (loss := turn.get(questions.LostData(app))):
-        end = ends.not_rolled_back(turn.job, loss.text, "", "the database cannot start")
+    has_data = app and app.labels.keys() & {ALONE, DATABASE}
+    starts_on_data = has_data and app and app.wanted and not (turn.job.kind.removes or turn.job.target)
+    if app and starts_on_data and (loss := turn.get(questions.LostData(app))):
+        end = ends.not_rolled_back(turn.job, loss.text, "", "it cannot start on this folder")
         ending.end(turn, documents.FAILED, end | {"error": end["error"] | {"next": list(loss.next)}}, left)
         return
     before = progress.start(journal.progress if turn.count(f"waits for {part.id}") > 1 else {})

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from services.console.data import departures
 from services.console.data.agents import AgentError
 from services.console.data.move_state import State
 from services.console.platform.marathon import App, RejectedError
@@ -72,8 +73,16 @@ def _stop_runs(turn: Turn, state: State, *, has_happened: bool) -> None:
 
 
 def _tidy(turn: Turn, state: State, *, has_happened: bool) -> None:
-    """Stop the wrong runs. Then free the old folder, and drop unfinished copies."""
+    """Stop the wrong runs. Then mark the stale folder, free the old one, and drop unfinished copies."""
+    job = turn.job
     _stop_runs(turn, state, has_happened=has_happened)
+    # A failed restore has put the target's former folder back, with the mark that it had.
+    if job.source != job.target and (has_happened or (state.copy and not job.kind.restores)):
+        stale, current = (job.source, job.target) if has_happened else (job.target, job.source)
+        try:
+            turn.do(AskHost("PUT", stale, departures.path(current), departures.SECONDS))
+        except AgentError as error:
+            turn.say(f"{error}; its folder is not marked as stale yet")
     for request, remark in (
         (hold_request(turn.job, "DELETE"), "nothing can start on the old folder for up to 5 min"),
         (AskHost("DELETE", turn.job.target, "copies"), "an unfinished copy may be left; see `utopia data list`"),
@@ -102,11 +111,11 @@ def _start_again(turn: Turn, app: App, state: State) -> None:
 
 
 def _stays_down(turn: Turn, app: App) -> bool:
-    """Return whether it is a database that has lost its data. Waiting for it would block the next restore."""
-    if not (app.wanted and folders.engine_of(app) and turn.every("loss", 10.0)):
+    """Return whether its host lets nothing start on the folder. Waiting for it would block the next restore."""
+    if not (app.wanted and turn.every("loss", 10.0)):
         return False
     try:
-        return bool(turn.get(AskHost("GET", turn.job.source, "lost"))["lost"])
+        return folders.stays_down(app, turn.get(AskHost("GET", turn.job.source, "lost")))
     except AgentError:
         return False
 

@@ -186,11 +186,11 @@ def test_a_lost_folder_is_a_problem_until_it_is_accepted(platform, monkeypatch):
     app = marathon.parse({**document, "tasks": [{"id": "t", "host": "one", "state": "TASK_RUNNING", "version": "v1"}]})
     for _ in range(2):
         platform.one.start_anew("shop/db")
-    host = asyncio.run(lost_data.host(platform.console, app))
-    assert "a new one on one" in why.explain(why.Situation(app=app, now=0, lost_data_on=host))["problems"][0]["text"]
+    loss = asyncio.run(lost_data.find(platform.console, app))
+    assert "on one was emptied" in why.explain(why.Situation(app=app, now=0, loss=loss))["problems"][0]["text"]
     assert platform.send("POST", "/v1/apps/bank/db/data/accept")[0] == 403
     assert platform.send("POST", f"{DB}/accept") == (200, {"app": "shop/db", "host": "one", "accepted": True})
-    assert asyncio.run(lost_data.host(platform.console, app)) == ""
+    assert asyncio.run(lost_data.find(platform.console, app)) is None
 
 
 def test_a_removed_folder_is_not_lost(platform):

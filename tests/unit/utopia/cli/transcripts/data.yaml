@@ -257,7 +257,7 @@ transcripts:
     console: [{POST /v1/apps/shop/db/data/accept: {app: shop/db, host: agent-1, accepted: true}}]
     status: 0
     screen: |
-      shop/db keeps its new folder on agent-1. Backups save it from now on.
+      shop/db goes on with its present folder on agent-1. Backups save it from now on.
 
   - title: an application may empty its own folder
     command: data accept --may-be-empty -a shop/db
