@@ -64,7 +64,8 @@ def ledger(story, env, app):
 
 
 def containers(env):
-    return {each for node in ("agent-1", "agent-2") for each in env.on(node, "docker ps -q").split()}
+    tasks = "docker ps --quiet --filter label=MESOS_TASK_ID"
+    return {each for node in ("agent-1", "agent-2") for each in env.on(node, tasks).split()}
 
 
 def backups(env):
