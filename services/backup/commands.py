@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from services.backup import parts, status, store
+from services.backup import parts, removals, status, store
 from services.backup.archive import places, restoring
 from services.backup.damage import checking, record
 from services.backup.older.gaps import compared
@@ -23,6 +23,11 @@ from services.backup.repository.errors import (
 )
 from services.backup.repository.manifest import PLATFORM, Manifest
 from services.backup.settings import Settings
+
+_UNSURE = (
+    "a damaged snapshot may have recorded removed people or tokens ({why}). "
+    "Check `utopia admin people list` and `utopia admin tokens list`"
+)
 
 
 def listing(settings: Settings) -> dict[str, Any]:
@@ -98,13 +103,15 @@ def load(
         raise InvalidError(f"--newest is for the part data, not for {part}")
     with store.lock(settings, store.LOAD, seconds=0), places.steady(settings), store.reading(settings) as catalogue:
         backup = _of_platform(settings, catalogue, name)
-        streams = stored(catalogue, backup, part)
+        streams = _to_load(settings, catalogue, backup, part)
         if streams and not parts.is_loadable(settings, part):
             raise InvalidError(f"backup {name} has the part {part}, but this environment has no service for it")
-        facts = {}
+        facts: dict[str, Any] = {}
         if newest:
             streams, facts["states"] = restoring.newest(catalogue, backup, streams)
         facts |= named(part).load(settings, streams, say) if streams else {}
+        if part == "zookeeper" and catalogue.unreadable:
+            facts["notes"] = [*facts.get("notes", ()), _UNSURE.format(why=catalogue.unreadable[0])]
     return {"name": backup.name, "part": part, "facts": facts}
 
 
@@ -118,7 +125,7 @@ def compare(
         for part in filter(backup.of, only or parts.LOADABLE):
             say(f"comparing {part}")
             if parts.is_loadable(settings, part):
-                differences[part] = named(part).compare(settings, stored(catalogue, backup, part), say)
+                differences[part] = named(part).compare(settings, _to_load(settings, catalogue, backup, part), say)
             else:
                 differences[part] = ["this environment has no service for this part"]
     return {"name": backup.name, "differences": differences}
@@ -135,6 +142,11 @@ def stored(catalogue: Catalogue, backup: Manifest, part: str) -> list[Stored]:
         )
         for stream in backup.of(part)
     ]
+
+
+def _to_load(settings: Settings, catalogue: Catalogue, backup: Manifest, part: str) -> list[Stored]:
+    later = removals.after(settings, catalogue, backup) if part == "zookeeper" else ()
+    return [replace(each, removals=later) for each in stored(catalogue, backup, part)]
 
 
 def _of_platform(settings: Settings, catalogue: Catalogue, name: str) -> Manifest:

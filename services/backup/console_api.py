@@ -4,6 +4,7 @@
     POST /v1/apps/TEAM/NAME/backups {"by"}        lines of {"progress"} or {}, then {"result"} or {"error", "output"}
     GET  /v1/apps/TEAM/NAME/backups/BACKUP/files  the stream. After a failure, the connection breaks
     GET  /v1/apps/TEAM/NAME/archive[/WHEN]        see the README
+    POST /v1/removals {"removals"}                {}, once the destination has these records
 
 Long work has its own threads, so that no team can use up those of the others, or of the status.
 """
@@ -21,6 +22,7 @@ from dataclasses import dataclass
 
 from aiohttp import web
 
+from services.backup import removals
 from services.backup.archive import restoring, summaries
 from services.backup.archive.archiver import Archiver
 from services.backup.data import history
@@ -29,6 +31,7 @@ from services.backup.data.preparing import OF_A_TEAM
 from services.backup.repository.errors import BackupError, NoSuchBackupError
 from services.backup.settings import Settings
 from services.common import settings as documents
+from services.common.accounts.removals import Removal
 from utopia.model.names import is_label
 
 log = logging.getLogger(__name__)
@@ -44,6 +47,11 @@ class _Wanted:
     by: str
 
 
+@dataclass(frozen=True, slots=True)
+class _Removed:
+    removals: tuple[Removal, ...]
+
+
 def add(application: web.Application, settings: Settings, archiver: Archiver | None = None) -> None:
     """Add the routes."""
     api = _Api(settings, archiver or Archiver(settings))
@@ -52,6 +60,7 @@ def add(application: web.Application, settings: Settings, archiver: Archiver | N
     application.router.add_get(_BACKUPS, api.listed)
     application.router.add_post(_BACKUPS, api.take)
     application.router.add_get(_BACKUPS + "/{backup}/files", api.files, allow_head=False)
+    application.router.add_post("/v1/removals", api.removed)
 
 
 class _Api:
@@ -59,6 +68,7 @@ class _Api:
         self._settings, self._archiver = settings, archiver
         self._states = ThreadPoolExecutor(LISTS_AT_ONCE)
         self._lists = ThreadPoolExecutor(LISTS_AT_ONCE)
+        self._removals = ThreadPoolExecutor(LISTS_AT_ONCE)
         self._taking: set[str] = set()
 
     async def listed(self, request: web.Request) -> web.Response:
@@ -131,6 +141,19 @@ class _Api:
             thread.shutdown(wait=False)
         return response
 
+    async def removed(self, request: web.Request) -> web.Response:
+        self._admit(request)
+        try:
+            records = documents.parse(_Removed, json.loads(await request.read()), "request").removals
+        except (documents.SettingsError, ValueError) as error:  # its text may quote a hash
+            raise _refusal(web.HTTPBadRequest, 'expected {"removals": [RECORD]}') from error
+        try:
+            if records:
+                await asyncio.wrap_future(self._removals.submit(removals.add, self._settings, records))
+        except (BackupError, OSError) as error:
+            raise _refusal(web.HTTPServiceUnavailable, str(error)) from error
+        return web.json_response({})
+
     def _begin(self, app: str, by: str) -> asyncio.Queue[Json]:
         """Start a backup, and return its lines. The end of the service ends it like a kill, which harms nothing."""
         loop = asyncio.get_running_loop()
@@ -154,12 +177,15 @@ class _Api:
         threading.Thread(target=work, daemon=True).start()
         return lines
 
-    def _app(self, request: web.Request) -> str:
-        """Return TEAM/NAME of the path, if a console has sent the request."""
+    def _admit(self, request: web.Request) -> None:
         certificate = request.transport.get_extra_info("peercert") if request.transport else None
         names = (certificate or {}).get("subjectAltName", ())
         if not any(("IP Address", address) in names for address in self._settings.consoles):
             raise _refusal(web.HTTPForbidden, "this needs the certificate of a console")
+
+    def _app(self, request: web.Request) -> str:
+        """Return TEAM/NAME of the path, if a console has sent the request."""
+        self._admit(request)
         team, name = request.match_info["team"], request.match_info["name"]
         if not (is_label(team) and is_label(name)):
             raise _refusal(web.HTTPNotFound, "no application with `data` can have this name")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Collection, Iterable
 
-from services.backup import status, store
+from services.backup import removals, status, store
 from services.backup.archive import places
 from services.backup.archive.expiry import Expiry
 from services.backup.damage import checking, record
@@ -13,6 +13,7 @@ from services.backup.parts import Say
 from services.backup.repository.catalogue import DRAFT, MANIFEST, STREAM, Catalogue, Entry
 from services.backup.repository.errors import DamagedError, InvalidError, NewerFormatError
 from services.backup.repository.manifest import APPLICATION, PLATFORM, Manifest, name_at
+from services.backup.repository.states import time_of
 from services.backup.settings import Keep, Settings
 
 _SPARED_SECONDS = 86400  # for the restore that follows a safety backup, and for repeating it
@@ -29,6 +30,7 @@ def after_platform(settings: Settings, taken: str, say: Say) -> list[str]:
     with (
         store.lock(settings, places.BASES, seconds=_BASE_SECONDS),
         store.lock(settings, places.MERGE),
+        store.lock(settings, removals.LOCK),
         store.removing(settings, _WAIT_SECONDS) as catalogue,
     ):
         archive = Expiry(settings, catalogue)
@@ -169,6 +171,10 @@ def _keep(
     for copy in (store.records(settings) / "manifests").iterdir():
         if copy.name not in listed:
             copy.unlink(missing_ok=True)
+    if (
+        prune and oldest and record.MAIN not in store.damage(settings).found
+    ):  # `remove` must work beside damaged records
+        removals.merge(settings, catalogue, time_of(oldest))
     if prune:
         say("freeing the space that no backup needs")
         catalogue.restic.prune()

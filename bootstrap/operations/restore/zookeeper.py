@@ -91,7 +91,7 @@ def _what_is_lost(context: Context, manifest: Manifest) -> list[str]:
     broken = [node.name for node in context.cluster.with_role(PART) if node.name not in serving]
     return [
         f"Applications, releases, people, tokens, secrets and routes return to the backup {manifest.name} of {taken}.",
-        "All later changes to them are lost; passwords and tokens that were removed since then work again.",
+        "All later changes to them are lost, but removed people, tokens and passwords stay removed.",
         *([f"ZooKeeper does not serve on {', '.join(broken)}: its files there are set aside."] if broken else []),
         *_gaps(manifest),
         "Running tasks, images and data folders stay. Consoles and schedulers stop meanwhile.",

@@ -17,6 +17,7 @@ from services.backup.settings import Settings
 
 if TYPE_CHECKING:
     from services.backup.parts.zookeeper.nodes import Nodes
+    from services.common.accounts.removals import Removal
 
 Say = Callable[[str], None]  # reports progress
 ESSENTIAL = ("state", "topology", "zookeeper")  # if one of them fails, there is no backup
@@ -65,6 +66,7 @@ class Stored:
     stream: Stream
     open: Callable[[], AbstractContextManager[IO[bytes]]]
     missing: Missing | None = None  # the gap for which this stream of an earlier backup stands in
+    removals: tuple[Removal, ...] = ()  # of people and tokens, which a stream of ZooKeeper may lack
 
 
 class Part(Protocol):

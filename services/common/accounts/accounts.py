@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import NamedTuple
 
-from services.common.accounts import hashes
+from services.common.accounts import hashes, removals
 from services.common.accounts.people import OPERATOR, Person, is_name
 from services.common.zookeeper.documents import Documents, record
 
@@ -37,6 +37,7 @@ class Account:
     subject: str = ""  # issuer and id at the company's provider. Such an account never has a password
     code: str = ""  # hash of what `utopia login` exchanges for a token after a company login
     code_at: float = 0.0
+    since: float = 0.0  # see removals.py. 0.6.0 stored none
 
     @property
     def person(self) -> Person:
@@ -112,7 +113,7 @@ class Accounts:
 
     async def create(self, account: Account) -> bool:
         """Store a new account. Return False if there is one with its name."""
-        return await self._documents.create(_path(account.name), asdict(account))
+        return await self._documents.create(_path(account.name), asdict(replace(account, since=time.time())))
 
     async def invited(self, code: str) -> Person | None:
         """Return the person whom a valid invitation is for."""
@@ -142,10 +143,7 @@ class Accounts:
 
     async def remove(self, name: str) -> bool:
         """Delete an account with its tokens. Return False if it does not exist."""
-        if not is_name(name) or not await self.exists(name):
-            return False
-        await self._documents.delete(_path(name))
-        return True
+        return is_name(name) and await removals.delete(self._documents, _path(name))
 
     async def _operator_login(self, account: Account | None, password: str, seconds: float) -> Login | None:
         """Check the first operator's password. After a change of this password, all older tokens are invalid."""
@@ -187,15 +185,20 @@ class Accounts:
         return Login(token, end, account.person) if account else None
 
     async def change(self, name: str, change: Callable[[Account], Account | None]) -> Account | None:
-        """Change an account, again if others changed it meanwhile.
+        """Change an account, again if others changed it meanwhile. Record it if that takes access away.
 
         Return None if it is gone, or if `change` returns None.
         """
         while stored := await self._documents.get(_path(name), newest=True):
-            changed = change(record(Account, stored.document))
-            if changed is None:
+            before = record(Account, stored.document)
+            if (changed := change(before)) is None:
                 return None
-            if await self._documents.replace(_path(name), asdict(changed), stored.revision):
+            document = asdict(replace(changed, since=before.since))
+            if await (
+                removals.commit(self._documents, _path(name), stored, document)
+                if _loses_access(before, changed)
+                else self._documents.replace(_path(name), document, stored.revision)
+            ):
                 return changed
         return None
 
@@ -203,6 +206,17 @@ class Accounts:
         """Return an account, or None. `newest`: with all changes that other consoles have made."""
         stored = await self._documents.get(_path(name), newest=newest)
         return record(Account, stored.document) if stored else None
+
+
+def _loses_access(before: Account, after: Account) -> bool:
+    """Return whether a change ends a secret or a right. Tokens that make way for a new one do not count."""
+    return (
+        before.password != after.password
+        or before.invitation not in ("", after.invitation)
+        or after.tokens.keys() < before.tokens.keys()
+        or not set(before.teams) <= set(after.teams)
+        or before.operator > after.operator
+    )
 
 
 def _invites(account: Account, code: str) -> bool:

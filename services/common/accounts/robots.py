@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import asdict, dataclass, replace
 from typing import NamedTuple
 
-from services.common.accounts import hashes
+from services.common.accounts import hashes, removals
 from services.common.accounts.people import ACTIONS, PREVIEW, PREVIEWS, TEAM, Person, is_name
 from services.common.zookeeper.documents import Documents, record
 from utopia.model.names import is_label
@@ -27,6 +27,7 @@ class Robot:
     expires: float
     by: str  # the person who created it
     scope: str = ""  # 0.4.0 stored none
+    since: float = 0.0  # see removals.py. 0.6.0 stored none
 
 
 class Owner(NamedTuple):
@@ -52,8 +53,8 @@ class Robots:
     ) -> str | None:
         """Return a new token, or None if the team has a valid one with this name."""
         token = hashes.new_token(f"{owner.team}/{owner.name}")
-        end = time.time() + days * DAY
-        robot = asdict(Robot(owner.name, owner.team, tuple(actions), hashes.of_token(token), end, by, scope))
+        now, digest = time.time(), hashes.of_token(token)
+        robot = asdict(Robot(owner.name, owner.team, tuple(actions), digest, now + days * DAY, by, scope, now))
         if await self._documents.create(owner.path, robot):
             return token
         before = await self._documents.get(owner.path, newest=True)
@@ -79,10 +80,7 @@ class Robots:
 
     async def remove(self, owner: Owner) -> bool:
         """Make a token invalid. Return False if it does not exist."""
-        if await self._read(owner, newest=True) is None:
-            return False
-        await self._documents.delete(owner.path)
-        return True
+        return await removals.delete(self._documents, owner.path)
 
     async def _read(self, owner: Owner, *, newest: bool = False) -> Robot | None:
         stored = await self._documents.get(owner.path, newest=newest)

@@ -14,6 +14,7 @@ from services.common.accounts.robots import Robots
 from services.console import audit
 from services.console.api.requests import CONSOLE, PERSON, body, permit, source
 from services.console.errors import ConsoleError, Exit, unchanged
+from services.console.platform import removals
 from utopia.model.names import is_label
 
 ACCOUNTS = web.AppKey("accounts", Accounts)
@@ -77,7 +78,7 @@ def _count_attempt(request: web.Request, name: str) -> tuple[str, str]:
 async def log_out(request: web.Request) -> web.Response:
     """Make the token of this request invalid."""
     await request.app[ACCOUNTS].logout(request.headers[hdrs.AUTHORIZATION].partition(" ")[2].strip())
-    return web.json_response({})
+    return web.json_response(await removals.warning(request.app[CONSOLE]))
 
 
 async def me(request: web.Request) -> web.Response:
@@ -111,6 +112,7 @@ async def invitation(request: web.Request, wanted: Invited) -> dict[str, Any]:
     operator = permit(request, "people")
     if problems := await _problems(request, wanted):
         raise ConsoleError("no account was created", status=Exit.USAGE, http=400, lines=problems)
+    is_change = await request.app[ACCOUNTS].exists(wanted.name)
     try:
         code = await request.app[ACCOUNTS].invite(wanted.name, wanted.teams, wanted.operator)
     except NameTakenError as error:
@@ -125,7 +127,8 @@ async def invitation(request: web.Request, wanted: Invited) -> dict[str, Any]:
         operator.name, "invite", "ok", source=source(request), person=wanted.name, teams=teams, operator=wanted.operator
     )
     person = {"name": wanted.name, "teams": teams, "operator": wanted.operator}
-    return {"person": person, "link": f"{request.app[CONSOLE].settings.url}/welcome/{code}"}
+    warning = await removals.warning(request.app[CONSOLE]) if is_change else {}
+    return {"person": person, "link": f"{request.app[CONSOLE].settings.url}/welcome/{code}", **warning}
 
 
 async def remove(request: web.Request) -> web.Response:
@@ -135,10 +138,13 @@ async def remove(request: web.Request) -> web.Response:
     if not await request.app[ACCOUNTS].remove(name):
         raise ConsoleError(f"there is no account {name}", status=Exit.USAGE, http=404)
     audit.record(operator.name, "remove", "ok", source=source(request), person=name)
+    warning = await removals.warning(request.app[CONSOLE])
     tokens = [
         f"{robot.team}/{robot.name}" for robot in await Robots(request.app[CONSOLE].store).list() if robot.by == name
     ]
-    return web.json_response({"tokens": tokens, **({"company": True} if account and account.subject else {})})
+    return web.json_response(
+        {"tokens": tokens, **({"company": True} if account and account.subject else {}), **warning}
+    )
 
 
 async def _problems(request: web.Request, wanted: Invited) -> list[str]:

@@ -13,6 +13,7 @@ from services.console import audit
 from services.console.api.people import ACCOUNTS
 from services.console.api.requests import CONSOLE, body, permit, source
 from services.console.errors import ConsoleError, Exit
+from services.console.platform import removals
 from utopia.model.names import is_label
 
 MOST_DAYS = 1000
@@ -80,7 +81,7 @@ async def remove(request: web.Request) -> web.Response:
     if not await Robots(request.app[CONSOLE].store).remove(owner):
         raise ConsoleError(f"team {owner.team} has no token {owner.name}", status=Exit.USAGE, http=404)
     audit.record(person.name, "remove token", "ok", source=source(request), token=f"{owner.team}/{owner.name}")
-    return web.json_response({})
+    return web.json_response(await removals.warning(request.app[CONSOLE]))
 
 
 ROUTES = (

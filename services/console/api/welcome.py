@@ -9,8 +9,9 @@ from aiohttp import web
 from services.common.accounts.accounts import Login
 from services.console import audit
 from services.console.api.people import ACCOUNTS, answer
-from services.console.api.requests import body, source
+from services.console.api.requests import CONSOLE, body, source
 from services.console.errors import ConsoleError, Exit
+from services.console.platform import removals
 
 LEAST_CHARACTERS = 10
 MOST_CHARACTERS = 1000
@@ -25,7 +26,8 @@ class Chosen:
 
 async def accepted(request: web.Request) -> web.Response:
     """Set the password, and return a token."""
-    return web.json_response(answer(await accept(request, (await body(request, Chosen)).password)))
+    login = await accept(request, (await body(request, Chosen)).password)
+    return web.json_response(answer(login) | await removals.warning(request.app[CONSOLE]))
 
 
 async def accept(request: web.Request, password: str) -> Login:

@@ -7,10 +7,11 @@ from aiohttp import web
 from services.console import audit
 from services.console.api import people
 from services.console.api.people import ACCOUNTS, Password
-from services.console.api.requests import PERSON, form_fields, source
+from services.console.api.requests import CONSOLE, PERSON, form_fields, source
 from services.console.errors import ConsoleError
 from services.console.pages import session
 from services.console.pages.rendering import page
+from services.console.platform import removals
 
 
 async def form(request: web.Request) -> web.Response:
@@ -36,7 +37,11 @@ async def log_out(request: web.Request) -> web.StreamResponse:
     """End the session, here and in the browser."""
     await request.app[ACCOUNTS].logout(session.token(request))
     audit.record(request[PERSON].name, "logout", "ok", source=source(request))
-    answer = web.Response(status=303, headers={"Location": "/login"})
+    if warning := (await removals.warning(request.app[CONSOLE])).get("warning"):
+        del request[PERSON]
+        answer = page(request, "login.html", target="/", name="", error=None, warning=warning)
+    else:
+        answer = web.Response(status=303, headers={"Location": "/login"})
     session.end(answer)
     return answer
 

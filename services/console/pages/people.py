@@ -44,7 +44,8 @@ async def _sent(request: web.Request) -> web.Response:
         made = await people.invitation(request, wanted)
     except ConsoleError as error:
         return _form(request, wanted, error, again=again)
-    return page(request, "invited.html", invited=made["person"], link=made["link"], days=INVITATION_DAYS)
+    shown = {"invited": made["person"], "link": made["link"], "warning": made.get("warning")}
+    return page(request, "invited.html", days=INVITATION_DAYS, **shown)
 
 
 def _form(

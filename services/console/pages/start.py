@@ -13,6 +13,7 @@ from services.console.api.requests import CONSOLE, PERSON, form_fields
 from services.console.errors import AwayError
 from services.console.pages import session
 from services.console.pages.rendering import page
+from services.console.platform import removals
 
 
 async def install(request: web.Request) -> web.Response:
@@ -35,7 +36,9 @@ async def invitation(request: web.Request) -> web.Response:
 async def accepted(request: web.Request) -> web.Response:
     """Set the password of the form. Return the page with the next steps."""
     login = await welcome.accept(request, (await form_fields(request)).get("password", ""))
-    return page(request, "welcome.html", name=login.person.name, login=_login(request.app[CONSOLE].settings.url))
+    console = request.app[CONSOLE]
+    warning = (await removals.warning(console)).get("warning")
+    return page(request, "welcome.html", name=login.person.name, login=_login(console.settings.url), warning=warning)
 
 
 def _login(url: str) -> str:

@@ -15,9 +15,14 @@ _SECONDS = 1.5  # `why` must answer without the service
 
 def access(settings: Settings, service: Endpoints, app: str) -> tuple[str, ssl.SSLContext]:
     """Return the URL for TEAM/NAME, and the console's login. Raise OSError."""
+    return f"{service.urls[0]}/v1/apps/{app}", login(settings, service)
+
+
+def login(settings: Settings, service: Endpoints) -> ssl.SSLContext:
+    """Return what verifies the service, and shows the console's certificate. Raise OSError."""
     tls = ssl.create_default_context(cafile=service.ca or None)
     tls.load_cert_chain(settings.certificate, settings.key)
-    return f"{service.urls[0]}/v1/apps/{app}", tls
+    return tls
 
 
 async def is_unsaved(settings: Settings, app: str) -> bool:

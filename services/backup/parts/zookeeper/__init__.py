@@ -10,8 +10,9 @@ from datetime import UTC, datetime
 from typing import Any
 
 from services.backup.parts import Contents, Say, Source, Stored
-from services.backup.parts.zookeeper import edges, nodes, session, writing
+from services.backup.parts.zookeeper import access, edges, nodes, session, writing
 from services.backup.parts.zookeeper.nodes import Nodes, parent, top
+from services.backup.removals import LOST
 from services.backup.repository.errors import DamagedError, NoSuchBackupError, PartError
 from services.backup.settings import Settings
 from services.common.zookeeper import restore_mark
@@ -43,6 +44,7 @@ def save(settings: Settings, say: Say) -> Iterator[Source]:
 def load(settings: Settings, stored: Sequence[Stored], say: Say) -> dict[str, Any]:
     """Replace the trees. From before the first change until after the last, their marks say that they are not whole."""
     saved, name = _saved(settings, stored), stored[0].stream.backup
+    later = stored[0].removals
     taken = datetime.strptime(name, "%Y%m%d-%H%M%S").replace(tzinfo=UTC).timestamp()
     mark = Mark(uuid.uuid4().hex, name, taken, time.time(), complete=False)
     with session.opened(session.section(settings)) as client:
@@ -53,22 +55,25 @@ def load(settings: Settings, stored: Sequence[Stored], say: Say) -> dict[str, An
         say(f"writing {len(saved)} nodes")
         for _ in range(_ATTEMPTS):
             live = _with_roots(settings, session.read(client))
-            if writing.write(client, _target(settings, saved, live), live):
+            if writing.write(client, _target(settings, access.repeated(saved, live, later), live), live):
                 break
         else:
             raise PartError("another client keeps changing the trees", "stop it, then run the same command again")
         writing.advance_counters(client, saved)
         mark = replace(mark, at=time.time(), complete=True)
         writing.put_all(client, live, dict.fromkeys(_marks(settings), mark.encode()))
-    return {"nodes": len(saved), "id": mark.id}
+    notes = {"notes": [access.LOCKED]} if any(each.path == LOST for each in later) else {}
+    return {"nodes": len(saved), "id": mark.id, **notes}
 
 
 def compare(settings: Settings, stored: Sequence[Stored], say: Say) -> list[str]:
-    """Return the paths that differ, never their data."""
+    """Return the paths that differ, never their data. Removals go on after a load, so their accounts are left out."""
     saved = _saved(settings, stored)
     with session.opened(session.section(settings)) as client:
         live = _with_roots(settings, session.read(client))
-    target = _target(settings, saved, live)
+    affected = access.affected(saved, stored[0].removals)
+    target = {path: node for path, node in _target(settings, saved, live).items() if path not in affected}
+    live = {path: node for path, node in live.items() if path not in affected}
     found = [f"{path} is not in the backup" for path in writing.surplus(target, live)]
     for path, node in target.items():
         if path not in live:

@@ -1,0 +1,91 @@
+"""Keep the records of removed people, tokens and passwords at the destination, for loads of ZooKeeper.
+
+Each snapshot has a JSON list of them, and the tags `utopia=removals`, `env`, `lineage` and `until`, the time of its
+newest record. No manifest names these snapshots, because they are newer than the backups that need them.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+import math
+from collections.abc import Collection, Iterable
+from dataclasses import asdict
+
+from services.backup import store
+from services.backup.repository.catalogue import Catalogue
+from services.backup.repository.errors import DamagedError
+from services.backup.repository.manifest import Manifest
+from services.backup.repository.restic import FILE, Restic
+from services.backup.settings import Settings
+from services.common.accounts.removals import Removal
+from services.common.zookeeper.documents import record
+
+log = logging.getLogger(__name__)
+
+ROLE, LOCK = "removals", "removals.lock"
+LOST = ""  # as the path of a record: those up to its time are lost, so any login may have been removed
+MARGIN_SECONDS = 86400  # the clocks of the consoles and of the admin node may differ
+_WAIT_SECONDS = 4.0
+
+
+def add(settings: Settings, records: Collection[Removal]) -> None:
+    """Store records, also during a backup or a restore. Raise BackupError."""
+    with store.lock(settings, LOCK, seconds=_WAIT_SECONDS):
+        if store.had_repository(settings):
+            with store.adding(settings) as restic:
+                _store(settings, restic, records)
+        else:
+            with store.writing(settings, log.info) as catalogue:
+                _store(settings, catalogue.restic, records)
+
+
+def after(settings: Settings, catalogue: Catalogue, backup: Manifest) -> tuple[Removal, ...]:
+    """Return the records that a backup may lack. Raise BackupError."""
+    start, found = backup.taken - MARGIN_SECONDS, []
+    for snapshot, until in _snapshots(catalogue, {backup.lineage, settings.lineage}).items():
+        try:
+            found += _read(catalogue, snapshot) if until > start else []
+        except DamagedError as error:  # the restore must go on, and locks the logins instead
+            log.warning("records of removals are lost: %s", error)
+            found.append(Removal(LOST, until))
+    return tuple(each for each in found if each.at > (backup.taken if each.path == LOST else start))
+
+
+def merge(settings: Settings, catalogue: Catalogue, oldest: float) -> None:
+    """Leave one snapshot, with the records that the backup of the time `oldest` may lack. Raise BackupError."""
+    snapshots = list(_snapshots(catalogue, {settings.lineage}))
+    found = [each for snapshot in snapshots for each in _read(catalogue, snapshot)]
+    needed = {each for each in found if each.at > oldest - MARGIN_SECONDS}
+    if len(snapshots) > 1 or len(needed) < len(found):
+        if needed:
+            _store(settings, catalogue.restic, needed)
+        catalogue.restic.forget(snapshots)
+
+
+def give_up(settings: Settings, catalogue: Catalogue, lost: Collection[str]) -> None:
+    """Store that the records in these snapshots are lost, before a repair sets them aside."""
+    for snapshot, until in _snapshots(catalogue, {settings.lineage}).items():
+        if snapshot in lost:
+            _store(settings, catalogue.restic, [Removal(LOST, until)])
+
+
+def _snapshots(catalogue: Catalogue, lineages: Collection[str]) -> dict[str, int]:
+    """Return snapshot -> the time of its newest record."""
+    return {
+        snapshot: int(tags["until"])
+        for snapshot, tags in catalogue.tags.items()
+        if tags.get("utopia") == ROLE and tags.get("lineage") in lineages
+    }
+
+
+def _read(catalogue: Catalogue, snapshot: str) -> list[Removal]:
+    content = catalogue.restic.run("dump", "--no-lock", snapshot, f"/{FILE}")[0]
+    return [record(Removal, each) for each in json.loads(content)]
+
+
+def _store(settings: Settings, restic: Restic, records: Iterable[Removal]) -> None:
+    ordered = sorted(records, key=lambda each: each.at)
+    until = math.ceil(ordered[-1].at)
+    tags = [f"utopia={ROLE}", f"env={settings.environment}", f"lineage={settings.lineage}", f"until={until}"]
+    restic.store_whole(json.dumps([asdict(each) for each in ordered]).encode(), tags, until)
