@@ -14,6 +14,7 @@ from labs.lab import say, wait_for
 from loads.steady_client import SteadyClient
 from loads.steady_load import marathon_of
 
+from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus
 from bootstrap.contracts.zookeeper_session import may_write, session
 from bootstrap.health.net import Login, send
@@ -117,8 +118,24 @@ def test_one_damaged_member_copies_the_others(env: BackupLab) -> None:
     env.run("verify", "--role", "zookeeper").expect()
 
 
+def console(env: BackupLab, method: str, path: str, token: str = "", body: Any = None) -> Any:
+    cluster = config.load(env.spec)
+    where = str(cluster.with_role("console")[0].address), cluster.port("console", "https")
+    ca, headers = paths.state_dir(NAME) / "ca/ca.crt", {"Authorization": f"Bearer {token}"}
+    return send(method, *where, path, body=body, headers=headers, ca=ca, seconds=60)
+
+
 def test_an_empty_ensemble_is_restored(env: BackupLab) -> None:
+    login = {"name": "operator", "password": Secrets(NAME).value("console-operator")}
+    operator = console(env, "POST", "/v1/login", body=login).json()["token"]
+    link = console(env, "POST", "/v1/people", operator, {"name": "dev3", "teams": ["e2e"]}).json()["link"]
+    tokens = [
+        console(env, "POST", f"/v1/welcome/{link.rpartition('/')[2]}", body={"password": "a long password"}),
+        *(console(env, "POST", "/v1/tokens", operator, {"name": each, "team": "e2e"}) for each in ("gone", "kept")),
+    ]
     name = backup(env)
+    for path in ("/v1/people/dev3", "/v1/tokens/e2e/gone"):
+        assert "warning" not in console(env, "DELETE", path, operator).json()
     deploy(env, "new")
     with undisturbed(env, BY_RULE, "old.localhost", "new.localhost"):
         lose_data(env)
@@ -132,6 +149,8 @@ def test_an_empty_ensemble_is_restored(env: BackupLab) -> None:
         assert [task["app"] for task in restore(env, "latest")["recovery"]["newer"]] == ["e2e/new"]
         assert "bootstrap recovery" in reported(env, "lacks 1 running task, of e2e/new")["next"]
         assert "e2e/new" in env.run("recovery").expect(ExitStatus.UNHEALTHY).out
+    statuses = [console(env, "GET", "/v1/me", each.json()["token"]).status for each in tokens]
+    assert statuses == [401, 401, 200]
     with session(config.load(env.spec)) as stranger:
         assert not any(
             may_write(stranger, tree) for tree in ("/", "/mesos", "/marathon", "/marathon-haproxy", "/utopia")
