@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import io
 import json
 import re
+import zipfile
 from typing import Any
 
+from bootstrap.base import paths
 from bootstrap.salt.files import STATES
 from bootstrap.topology.model import ROLE_RECORDS, Cluster, Role
-from bootstrap.topology.own_roles import health, names
+from bootstrap.topology.own_roles import data, health, names
 
 _CHECK = re.compile(r"(test_[^/]*|conftest)\.py")  # these run on the operator's computer
 _RESTART = "{%% from 'restart.jinja' import restarted %%}\n{{ restarted('%s', probe=pillar.role_units['%s']) }}\n"
@@ -22,7 +25,21 @@ def served(cluster: Cluster) -> dict[str, tuple[bytes, int]]:
         files |= {f"{role.name}/{name}": path.read_bytes() for name, path in own.items()}
         files[_file(role.components[-1])] = f"#!json\n{json.dumps(_services(cluster, role), indent=1)}\n".encode()
         files |= {_file(restart_state(cluster, unit)): (_RESTART % (unit, unit)).encode() for unit in role.restart}
+    if any(role.saved for role in cluster.own_roles):
+        files[f"{data.COMPONENT}/files/{data.COMPONENT}.pyz"] = data_program()
     return {f"{STATES}/{name}": (content, 0o600) for name, content in files.items()}
+
+
+def data_program() -> bytes:
+    """Return services/agent/data/roles.py as a zip file that Python runs. The same sources give the same bytes."""
+    agent, packed = paths.CHECKOUT / "services" / "agent", io.BytesIO()
+    sources = {"__main__.py": b"from services.agent.data.roles import main\n\nmain()\n", "services/__init__.py": b""}
+    for path in (agent / "__init__.py", agent / "values.py", *sorted((agent / "data").glob("*.py"))):
+        sources[path.relative_to(paths.CHECKOUT).as_posix()] = path.read_bytes()
+    with zipfile.ZipFile(packed, "w") as archive:
+        for name, content in sources.items():
+            archive.writestr(zipfile.ZipInfo(name), content)
+    return packed.getvalue()
 
 
 def restart_state(cluster: Cluster, service: str) -> str:

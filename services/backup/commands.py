@@ -97,13 +97,18 @@ def load(
     named: Callable[[str], Part] = parts.named,
     *,
     newest: bool = False,
+    only: Sequence[str] = (),
 ) -> dict[str, Any]:
-    """Put one part of a backup into its service. One at a time: the load of a killed restore goes on without it."""
+    """Put one part of a backup into its service. One at a time: the load of a killed restore goes on without it.
+
+    `only`: the beginnings of the keys to load, such as ROLE/NODE.
+    """
     if newest and part != "data":
         raise InvalidError(f"--newest is for the part data, not for {part}")
     with store.lock(settings, store.LOAD, seconds=0), places.steady(settings), store.reading(settings) as catalogue:
         backup = _of_platform(settings, catalogue, name)
-        streams = _to_load(settings, catalogue, backup, part)
+        starts = tuple(f"{each}/" for each in only) or ""
+        streams = [each for each in _to_load(settings, catalogue, backup, part) if each.stream.key.startswith(starts)]
         if streams and not parts.is_loadable(settings, part):
             raise InvalidError(f"backup {name} has the part {part}, but this environment has no service for it")
         facts: dict[str, Any] = {}
@@ -118,11 +123,11 @@ def load(
 def compare(
     settings: Settings, name: str, only: Sequence[str], say: Say, named: Callable[[str], Part] = parts.named
 ) -> dict[str, Any]:
-    """Return how the services differ from a backup. Without `only`, all of its parts are compared."""
+    """Return how the services differ from a backup. Without `only`, all parts that a rehearsal loads."""
     differences = {}
     with store.reading(settings) as catalogue:
         backup = _of_platform(settings, catalogue, name)
-        for part in filter(backup.of, only or parts.LOADABLE):
+        for part in filter(backup.of, only or [each for each in parts.LOADABLE if each != "roles"]):
             say(f"comparing {part}")
             if parts.is_loadable(settings, part):
                 differences[part] = named(part).compare(settings, _to_load(settings, catalogue, backup, part), say)

@@ -122,7 +122,7 @@ class Tree:
                 continue
             path = f"{self.folder}/{source.removeprefix('salt://')}"
             if chunk.get("template") != "jinja":
-                files[chunk["name"]] = Path(path).read_text(encoding="utf-8")
+                files[chunk["name"]] = Path(path).read_text(encoding="utf-8", errors="replace")  # one is a zip file
                 copied[chunk["name"]] = source
                 continue
             done = salt.utils.templates.TEMPLATE_REGISTRY["jinja"](

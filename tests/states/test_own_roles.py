@@ -201,3 +201,17 @@ def test_the_example_and_the_role_of_the_guide_render(tmp_path, render, minions)
     answers = render(tree, nodes)
     assert [answer["errors"] for answer in answers.values()] == [[], []]
     assert "nats-route://172.30.186.13:6222" in str(answers["demo/node-2"])
+
+
+def test_a_role_with_data_lets_only_the_admin_node_fetch_it(tmp_path, render, minions):
+    env = own_roles.write(tmp_path / "site", requires={"data": ["/var/lib/ledger"]})
+    cluster, tree = config.load(env), served_states.write(paths.SALT, tmp_path / "salt")
+    for path, (content, _) in role_files.served(cluster).items():
+        (file := tree / Path(path).relative_to(files.STATES)).parent.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(content)
+    (answer,) = render(tree, {"own/node-1": minions(env)["own/node-1"]}).values()
+    assert answer["errors"] == []
+    assert "ListenStream=10.20.0.11:845" in str(answer)
+    assert '"client": "10.20.0.10"' in str(answer)
+    (rule,) = (line for text in answer["files"].values() for line in text.splitlines() if "dport 845" in line)
+    assert "admin" in rule

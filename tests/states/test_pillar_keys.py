@@ -30,6 +30,7 @@ _BESIDE = {
     "undo": [],
     "rename": True,  # only with the waiver host-name
     "role_units": {},  # only with a role of the site
+    "role_data": {"port": 0, "config": ""},  # only if that role has data
     "formulas": {},  # only on nodes with a formula
     "site_secrets": [],  # only if a state of the site lists secrets
     **dict.fromkeys(("edge_certificate", "edge_key"), ""),  # only with a common address

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import closing
 
 from bootstrap.backups import service
@@ -14,7 +15,7 @@ from bootstrap.health import images
 from bootstrap.operations import LATEST, new_hosts
 from bootstrap.operations.node import start
 from bootstrap.operations.node.order import Operation
-from bootstrap.operations.restore import plans
+from bootstrap.operations.restore import plans, roles
 from bootstrap.operations.restore.proposal import Proposal
 from bootstrap.operations.restore.request import Request, own_lineage
 from bootstrap.operations.run import run_operation
@@ -104,6 +105,50 @@ class Loaded(Proposal):
         """Run the phases, and find the images that are still missing."""
         outcome = run_operation(Context(self._plan, self._report.progress), self.phases(), self._report)
         self.lacks = images.lost(self.cluster) if self._part == "images" and not outcome.errors else []
+        return outcome
+
+
+class Roles(Proposal):
+    """The data of the site's roles. `only`: ROLE or ROLE/NODE; without any, all of it."""
+
+    def __init__(self, made: Plan, name: str, only: Sequence[str], report: Report) -> None:
+        if not made.cluster.with_role(backup.ROLE):
+            step = f"read {paths.doc('operate/backup.md#restore')}"
+            raise UsageError(f"{made.env} has no destination for backups", next_step=step)
+        wanted, name = roles.chosen(made.cluster, only), _with_part(made, report, name, roles.PART)
+        report.line("checking the backup")
+        with closing(Context(made, report.progress)) as context:
+            manifest = from_json(service.call(context, "verify", name, roles.PART))
+        streams = [each for each in manifest.of(roles.PART) if roles.place_of(each.key) in wanted]
+        self._places = list(dict.fromkeys(roles.place_of(each.key) for each in streams))
+        if not self._places:
+            what = f"backup {name} has no data of {', '.join(wanted) or 'your roles'}; nothing was changed"
+            raise BackupError(what, next_step="bootstrap backup --list")
+        self._plan, self._report, self.cluster, self.backup = made, report, made.cluster, name
+        self.lacks = [f"backup {name} has no data of {each}" for each in wanted if each not in self._places]
+        self.lacks += [
+            f"the backup lacks {gap}"
+            for gap in manifest.missing
+            if gap.part == roles.PART and roles.place_of(gap.key) in self._places
+        ]
+        self.action = "replaces the data of your own roles"
+        self.effects = [
+            *(f"{each.key} returns to backup {each.backup}" for each in streams),
+            *self.lacks,
+            "The services of these roles stop meanwhile on these nodes. Their present files are set aside.",
+        ]
+        self.done = f"restored the data of {', '.join(self._places)} from backup {name}"
+        self.failed = f"not {self.done}"
+
+    def phases(self) -> tuple[Phase, ...]:
+        """Return the load."""
+        return plans.of_roles(self.backup, self._places)
+
+    def run(self) -> Outcome:
+        """Run the phase, and show where the former files are."""
+        outcome = run_operation(Context(self._plan, self._report.progress), self.phases(), self._report)
+        for line in (note for phase in outcome.phases for note in phase.result.notes):
+            self._report.line(line)
         return outcome
 
 

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 
 from bootstrap.health import marathon
 from bootstrap.health.mesos import AGENT
-from bootstrap.operations.restore import steps
+from bootstrap.operations.restore import roles, steps
 from bootstrap.operations.restore.bare import RestorePhase
 from bootstrap.operations.steps import Step as _Step
 from bootstrap.operations.steps import as_in_cluster
@@ -54,6 +55,12 @@ def part(plan: Plan, backup: str, name: str) -> tuple[Phase, ...]:
     return (load, _on(steps.END_HOLD, backup, (admin_of(plan.cluster),), load.name)) if name == "images" else (load,)
 
 
+def of_roles(backup: str, places: Sequence[str]) -> tuple[Phase, ...]:
+    """Return the phase that loads the data of ROLE/NODE."""
+    load = _on(steps.LOAD[roles.PART], backup, roles.nodes(places))
+    return (replace(load, function=partial(steps.load_roles, only=places)),)
+
+
 def _with_loads(plan: Plan, phases: Sequence[Phase], backup: str, parts: Collection[str]) -> tuple[Phase, ...]:
     admins = (admin_of(plan.cluster),)
     phases = _waiting([*phases, _on(steps.HOLD, backup, admins, "salt")], (_BACKUP,), "hold")
@@ -62,6 +69,13 @@ def _with_loads(plan: Plan, phases: Sequence[Phase], backup: str, parts: Collect
         if name in parts and (nodes := tuple(node.name for node in plan.cluster.with_role(role))):
             load = _on(steps.LOAD[name], backup, nodes, role, before)
             phases, before = _waiting([*phases, load], (*users, "verify"), load.name), load.name
+    if roles.PART in parts and (places := roles.chosen(plan.cluster)):
+        # A role's states create its user, so they come first. Then nothing may use the role until it has its data.
+        own = dict.fromkeys(each.partition("/")[0] for each in places)
+        load = _on(steps.LOAD[roles.PART], backup, roles.nodes(places), *own, before)
+        earlier = {each.name for each in _in_order([load, *phases], only=load.name)}
+        later = {marathon.ROLE, "smoke", "verify", *(role.name for role in plan.cluster.own_roles)} - earlier
+        phases = _waiting([*phases, load], later, load.name)
     return tuple(_in_order([*phases, _on(steps.END_HOLD, backup, admins, "verify")]))
 
 
@@ -73,8 +87,8 @@ def _waiting(phases: Sequence[Phase], names: Collection[str], need: str) -> list
     return [replace(phase, needs=(*phase.needs, need)) if phase.name in names else phase for phase in phases]
 
 
-def _in_order(phases: Sequence[Phase]) -> Iterator[Phase]:
-    """Yield each phase after those that it needs, and otherwise in the given order."""
+def _in_order(phases: Sequence[Phase], only: str = "") -> Iterator[Phase]:
+    """Yield each phase after those that it needs, and otherwise in the given order. `only`: one, with its needs."""
     waiting = {phase.name: phase for phase in phases}
 
     def place(name: str) -> Iterator[Phase]:
@@ -83,5 +97,5 @@ def _in_order(phases: Sequence[Phase]) -> Iterator[Phase]:
                 yield from place(need)
             yield phase
 
-    for phase in phases:
-        yield from place(phase.name)
+    for name in [only] if only else [phase.name for phase in phases]:
+        yield from place(name)

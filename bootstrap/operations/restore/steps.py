@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -11,7 +11,7 @@ from typing import Any
 from bootstrap.backups import own_folder, service
 from bootstrap.backups.source import Contents
 from bootstrap.base.errors import BusyError
-from bootstrap.operations.restore import applications, bare
+from bootstrap.operations.restore import applications, bare, roles
 from bootstrap.operations.restore.bare import RestorePhase
 from bootstrap.operations.steps import Step
 from bootstrap.phases import Context, PhaseResult
@@ -75,6 +75,20 @@ def _load(context: Context, phase: RestorePhase) -> PhaseResult:
     return PhaseResult(changes={phase.nodes[0]: 1}, warnings=tuple(facts.get("notes", ())))
 
 
+def load_roles(context: Context, phase: RestorePhase, only: Sequence[str] = ()) -> PhaseResult:
+    """Load the data of the site's roles. `only`: ROLE/NODE, outside of a whole restore."""
+    env, words = context.cluster.env, ("load", phase.backup, roles.PART, *(f"--only={each}" for each in only))
+    if not only and unfinished_restore.is_done(env, phase.name):
+        return PhaseResult(notes=("an earlier attempt has loaded it",))
+    places = roles.chosen(context.cluster, only)
+    facts = roles.while_stopped(context, phase.name, places, lambda: _in_turn(context, phase, *words))["facts"]
+    if not only:
+        unfinished_restore.note(env, phase.name)
+    return PhaseResult(
+        changes=dict.fromkeys(phase.nodes, 1), warnings=tuple(facts["notes"]), notes=tuple(facts["kept"])
+    )
+
+
 def _in_turn(context: Context, phase: RestorePhase, *words: str) -> dict[str, Any]:
     """Call the service. The load of an interrupted attempt goes on without us, so wait for its end."""
     while True:
@@ -100,4 +114,5 @@ LOAD = {
     "images": Step("load-images", _load, "the registry gets the images of the releases"),
     "data": Step("load-data", _load, "the agents get the data folders"),
     "logs": Step("load-logs", _load, "the index gets the log lines"),
+    roles.PART: Step("load-roles", load_roles, "your own roles stop, get their data folders, and start again"),
 }

@@ -11,7 +11,7 @@ from bootstrap.base.events import amount, brief
 from bootstrap.health.mesos import AGENT
 from bootstrap.operations import new_hosts
 from bootstrap.operations.restore import databases as restore_databases
-from bootstrap.operations.restore import plans, survivors
+from bootstrap.operations.restore import plans, roles, survivors
 from bootstrap.operations.restore.proposal import Proposal
 from bootstrap.operations.restore.request import Request
 from bootstrap.operations.restore.steps import Restoration
@@ -31,7 +31,7 @@ class Whole(Proposal):
         begun = unfinished_restore.read(request.env)
         contents = request.contents(begun.backup if begun else "")
         self._request, self._contents = request, contents
-        self._parts = [part for part in plans.PARTS if contents.manifest.of(part)]
+        self._parts = [part for part in (*plans.PARTS, roles.PART) if contents.manifest.of(part)]
         self.cluster, self.backup = request.cluster(contents, contents.release_anew), contents.manifest.name
         self.action = "continues the restore of the whole platform" if begun else "restores the whole platform"
         is_loaded = begun is not None and "load-data" in begun.done
@@ -56,6 +56,12 @@ class Whole(Proposal):
         self.effects += self.newer
         self.done, self.failed = f"restored backup {self.backup}", "not restored"
         self.lacks = [f"the backup lacks {gap}" for gap in contents.manifest.missing]
+        places = roles.chosen(self.cluster)
+        self.lacks += [
+            f"the data {each.key} is left out"
+            for each in contents.manifest.of(roles.PART)
+            if roles.place_of(each.key) not in places
+        ]
 
     def phases(self) -> tuple[Phase, ...]:
         """Return those of `bootstrap cluster`, with the loads between them."""
@@ -116,6 +122,13 @@ def _effects(
                 lines.append(f"leaves out {what}: no node has the role {role}")
             else:
                 lines.append(f"has loaded {what} before" if f"load-{part}" in done else f"loads {what}")
+    places = roles.chosen(cluster)
+    for stream in chosen.of(roles.PART):
+        what = f"the data {stream.key} ({byte_size(stream.bytes)})"
+        if roles.place_of(stream.key) not in places:
+            lines.append(f"leaves out {what}: the topology does not give that node this role")
+        else:
+            lines.append(f"has loaded {what} before" if "load-roles" in done else f"loads {what}")
     agents = {node.name for node in cluster.with_role(AGENT)}
     lines += [
         f"leaves out the data of {app}, which stays down: the topology has no agent {host}. Give an agent that name, "

@@ -10,13 +10,13 @@ from bootstrap.topology import role_table
 from bootstrap.topology.fields import Fields
 from bootstrap.topology.finding import unknown
 from bootstrap.topology.model import Role
-from bootstrap.topology.own_roles import names
+from bootstrap.topology.own_roles import data, names
 
 _AS_OURS = (
     *("summary", "needs", "after", "beside", "counts", "requires"),
     *("ports", "callers", "tls", "certificate", "restart", "secrets"),
 )
-KEYS = (*_AS_OURS, "health", "leader", "wipe")
+KEYS = (*_AS_OURS, "health", "leader", "wipe", "backup")
 _PORT_NAME = re.compile(r"[a-z][a-z0-9_-]{0,30}")  # it becomes a comment in the packet filter
 _URL_PATH = re.compile(r"/[!-~]*")
 
@@ -38,8 +38,13 @@ def read(name: str, fields: Fields, listed: Collection[str]) -> Role:
     fix = f"write {name}-NAME, or given-{name}-NAME for one that you supply"
     _each(fields, "secrets", role.secrets, lambda secret: names.against_secret(secret, listed), fix)
     _ports(fields, role)
-    role = replace(role, components=(name, f"{names.PREFIX}role.{name}"))  # salt/role_files.py generates the second
-    return replace(role, names=hosts, health=_health(fields, role), probe=name, leader=leader, wipe={name: wipe})
+    components, wiped = [name, f"{names.PREFIX}role.{name}"], {name: wipe}  # salt/role_files.py generates the last
+    if saved := fields.texts("backup") if "backup" in fields.raw else role.requires.data:
+        components.insert(0, data.COMPONENT)
+        wiped[data.COMPONENT] = (data.CONFIG, data.PROGRAM)
+        hosts = hosts or (f"{data.COMPONENT}.{{domain}}",)
+    role = replace(role, components=tuple(components), saved=saved)
+    return replace(role, names=hosts, health=_health(fields, role), probe=name, leader=leader, wipe=wiped)
 
 
 def _each(fields: Fields, key: str, values: Iterable[str], against: Callable[[str], str], fix: str) -> None:

@@ -10,13 +10,13 @@ from bootstrap.topology import component_settings, firewall, registry, scraping
 from bootstrap.topology.draft import Draft
 from bootstrap.topology.finding import FileFinding, Keys
 from bootstrap.topology.model import BASE_ROLE, Port, Role
-from bootstrap.topology.own_roles import names
+from bootstrap.topology.own_roles import data, names
 from bootstrap.topology.own_roles.folders import ROW
 
 _AGENT = "mesos-agent"
 # TCP ports that the role table does not list, by role.
 _UNLISTED = {
-    BASE_ROLE: (firewall.PROOF_PORT,),
+    BASE_ROLE: (firewall.PROOF_PORT, data.PORT),
     _AGENT: (firewall.PROOF_CONTAINER_PORT,),
     "ingress": (firewall.INTERNAL_PORT,),
     "logs": (24220,),
@@ -60,16 +60,18 @@ def _against_port(draft: Draft, role: Role, port: Port, others: list[Role]) -> s
 
 
 def _folders(draft: Draft, role: Role, others: list[Role]) -> Iterator[FileFinding]:
-    for key in ("disk", "data", "run"):
-        for written in getattr(role.requires, key):
+    listed: dict[Keys, Any] = {("requires", key): getattr(role.requires, key) for key in ("disk", "data", "run")}
+    listed["backup",] = [each for each in role.saved if each not in role.requires.data]
+    for keys, paths in listed.items():
+        for written in paths:
             path = _resolved(draft, role, written)
             fix = f"write an absolute path, or {role.name}.KEY for a setting that has one"
             if not path.startswith("/"):
-                yield _finding(role, ("requires", key), written, "is not a folder", fix)
-            elif key == "data" and (objection := names.against_path(path)):
-                yield _finding(role, ("requires", key), path, objection, "give its data a folder of its own")
+                yield _finding(role, keys, written, "is not a folder", fix)
+            elif keys[-1] in ("data", "backup") and (objection := names.against_path(path)):
+                yield _finding(role, keys, path, objection, "give its data a folder of its own")
     kept = {_resolved(draft, row, path): f"data of {row.name}" for row in (role, *others) for path in row.requires.data}
-    kept |= {path: f"files of {row.name}" for row in others for paths in row.wipe.values() for path in paths}
+    kept |= {path: f"files of {row.name}" for row in others for each in row.wipe.values() for path in each}
     for wiped in (PurePosixPath(path) for path in role.wipe.get(role.name, ()) if not names.against_path(path)):
         for path, what in kept.items():
             if PurePosixPath(path).is_relative_to(wiped):

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 Say = Callable[[str], None]  # reports progress
 ESSENTIAL = ("state", "topology", "zookeeper")  # if one of them fails, there is no backup
-LOADABLE = ("zookeeper", "images", "logs", "data")
+LOADABLE = ("zookeeper", "images", "logs", "data", "roles")
 
 
 @dataclass(slots=True, repr=False)
@@ -91,6 +91,7 @@ def configured(settings: Settings) -> list[str]:
         "zookeeper": settings.zookeeper,
         "images": settings.registry,
         "logs": settings.index,
+        "roles": settings.roles,
         "data": settings.scheduler and settings.agents,
     }
     return ["state", "topology", *(name for name, section in sections.items() if section)]

@@ -183,6 +183,37 @@ def test_a_new_role_works_with_a_given_secret_and_leaves_a_node_again(hosts):
     assert [(row["node"], row["state"]) for row in found if row["role"] == "queue"] == [("node-2", "ok")]
 
 
+def test_the_data_of_a_role_is_saved_missed_and_restored(hosts):
+    folder = "/var/lib/queue-data"
+    with edited(Path("roles/queue/role.yaml")) as row:
+        row["requires"]["data"] = [folder]
+    with Path("roles/queue/init.sls").open("a") as states:
+        states.write(f"\n{folder}: {{file.directory: [user: daemon, mode: '0750']}}\n")
+    with edited() as topology:
+        topology["settings"]["utopia-backup"] = {"destination": "/srv/backups", "every": "never"}
+    hosts.run("node-1", "mkdir /srv/backups")
+    password = Secrets(ENV).path("given-backup-password")
+    password.touch(mode=0o600)
+    password.write_text("only-for-this-test-of-backups")
+    run("cluster").expect()
+    assert run("cluster", "--json").expect().document["changes"] == 0
+    assert [reaches(hosts, node, 845) for node in ("node-1", "node-3")] == [True, False]
+    hosts.run("node-2", f"echo saved >{folder}/rows; chown daemon {folder}/rows")
+    run("backup").expect()
+
+    hosts.run("node-2", f"echo later >{folder}/rows")
+    run("restore", "--part", "roles", "--only", "queue", "--yes", ENV).expect()
+    shown = f"cat {folder}/rows {folder}.set-aside-*/rows; stat -c '%U %a' {folder}; stat -c %U {folder}/rows"
+    assert hosts.run("node-2", shown).split() == ["saved", "later", "daemon", "750", "daemon"]
+    assert "active" in traces(hosts, "node-2", "site-queue")
+
+    hosts.run("node-2", f"mv {folder} {folder}-moved")
+    missed = run("backup").expect(ExitStatus.BACKUP)
+    assert f"{folder} is missing" in missed.out + missed.err
+    hosts.run("node-2", f"mv {folder}-moved {folder}")
+    run("backup").expect()
+
+
 def test_a_node_reboots_and_is_removed_without_a_failed_request(hosts):
     container = hosts.container("node-3")
     with load(hosts), ThreadPoolExecutor() as pool:
@@ -205,3 +236,4 @@ def test_uninstall_removes_services_secrets_and_packages(hosts):
     for node in ("node-1", "node-2"):
         assert traces(hosts, node, "nats-server") + traces(hosts, node, "site-queue") == []
         assert not hosts.run(node, "find /usr/sbin /etc/systemd -name 'nats-server*' -o -name 'site-queue*'").strip()
+        assert not hosts.run(node, "find /etc -name '*role-data*'").strip()
