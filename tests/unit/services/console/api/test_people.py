@@ -17,7 +17,9 @@ from stand_ins.small_console import small_console, token_of
 from services.console import login
 from services.console.api import about, people
 from services.console.errors import Exit
+from services.console.pages import session
 from services.console.server import application
+from services.console.settings import Endpoints
 
 PASSWORD = "a long password"
 
@@ -257,3 +259,21 @@ def test_the_address_of_a_client(run: Run, caplog: pytest.LogCaptureFixture) -> 
         "10.0.0.1",
         "127.0.0.1",
     ]
+
+
+def test_pages_show_that_a_change_is_not_in_the_backups_yet(monkeypatch: pytest.MonkeyPatch) -> None:
+    async def story() -> None:
+        console = small_console(backup=Endpoints(("https://127.0.0.1:0",)))  # and it has no certificate
+        app = application(console)
+        accounts = app[people.ACCOUNTS]
+        await accounts.invite("dev1", ["shop"], False)
+        async with TestClient(TestServer(app)) as client:
+            api, code = Api(client, "", ""), await accounts.invite("dev1", ["shop"], False)
+            welcomed = await api.page("POST", f"/welcome/{code}", data={"password": PASSWORD})
+            token = (await api.ask("POST", "/v1/login", body={"name": "dev1", "password": PASSWORD}))[1]["token"]
+            monkeypatch.setattr(session, "token", lambda _request: token)
+            left = await client.post("/logout", headers={"Authorization": f"Bearer {token}"})
+            assert all("the backups do not have it yet" in text for text in (welcomed[1], await left.text()))
+            assert await accounts.of_token(token) is None
+
+    asyncio.run(story())
