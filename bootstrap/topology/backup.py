@@ -7,6 +7,7 @@ from typing import Any
 
 from bootstrap.topology import component_settings, logins, registry, sites, trees
 from bootstrap.topology.model import CA_FILE, Cluster, Node, Role
+from bootstrap.topology.own_roles import data as own_data
 from services.backup.repository import destination as destinations
 from services.backup.repository.destination import S3_OPTIONS
 from utopia.model.names import data_folder
@@ -90,6 +91,7 @@ def of(cluster: Cluster) -> dict[str, Any]:
         "consoles": _addresses(cluster, "console"),
         "edges": _addresses(cluster, sites.INGRESS),
         **_sources(cluster),
+        **({"roles": saved} if (saved := own_data.of_backup(cluster)) else {}),
         **({"local_folders": _data_on(cluster, cluster.with_role(ROLE)[0])} if folder(cluster) else {}),
     }
     return {

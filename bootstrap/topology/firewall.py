@@ -9,6 +9,7 @@ from typing import Any
 
 from bootstrap.topology import component_settings, edge_address, sites
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, CALLERS, Cluster, Node, Role
+from bootstrap.topology.own_roles import data
 from bootstrap.topology.own_roles.names import PREFIX
 
 COMPONENT = "firewall"
@@ -79,6 +80,7 @@ def rules(roles: Mapping[str, Role], tasks: Iterable[str] = (_TASKS,)) -> tuple[
         for role in roles.values()
         for port in role.ports
     ]
+    found += [Rule(name, data.COMPONENT, str(data.PORT), "tcp", (ADMIN_ROLE,)) for name in roles if roles[name].saved]
     for protocol in ("tcp", "udp") if _AGENT in roles else ():
         found += [Rule(_AGENT, "tasks", ports, protocol, (EVERY_NODE, _OPERATOR)) for ports in tasks]
     if sites.INGRESS in roles:

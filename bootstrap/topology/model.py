@@ -184,6 +184,7 @@ class Role:
     folder: Path | None = None
     files: Mapping[str, Path] = field(default_factory=dict)
     defaults: Mapping[str, Any] = field(default_factory=dict)
+    saved: tuple[str, ...] = ()  # the folders of a site's role that are in backups
 
     @property
     def before(self) -> tuple[str, ...]:

@@ -32,6 +32,7 @@ from bootstrap.topology import (
 )
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, CA_FILE, OWN_STATES, Cluster, Node, Role
 from bootstrap.topology.older import names as older_names
+from bootstrap.topology.own_roles import data as own_data
 from bootstrap.topology.own_roles import health as own_health
 
 # These run before the roles, one after another; `verify` runs after all roles.
@@ -416,6 +417,7 @@ def _node_pillar(
             pillars[node.name]["role_units"] = {unit: role.name for role in rows for unit in role.restart}
             # A map.jinja looks for them under the role's name.
             pillars[node.name] |= {role.name: component_settings.of(cluster, role.name) for role in rows}
+            pillars[node.name] |= own_data.of_node(cluster, node)
         if backup.ROLE in node.roles:
             pillars[node.name]["backup"] = backup.of(cluster)
         if edge_address.ROLE in node.roles:

@@ -70,6 +70,7 @@ def _parser() -> argparse.ArgumentParser:
     one.add_argument("name", type=_name)
     one.add_argument("part", type=partial(_part, parts.LOADABLE))
     one.add_argument("--newest", action="store_true", help="give each database its newest saved state")
+    one.add_argument("--only", action="append", default=[], metavar="ROLE/NODE", help="only these streams of `roles`")
     compare = add("compare", help="compare the services with a backup")
     compare.add_argument("name", type=_name)
     compare.add_argument("parts", type=partial(_part, parts.LOADABLE), nargs="*", help="default: all")
@@ -135,7 +136,9 @@ def _command(settings: Settings, options: argparse.Namespace) -> dict[str, Any]:
         "verify": lambda: commands.verify(settings, options.name, options.parts, _say),
         "state": lambda: commands.state(settings, options.name),
         "remove": remove,
-        "load": lambda: commands.load(settings, options.name, options.part, _say, newest=options.newest),
+        "load": lambda: commands.load(
+            settings, options.name, options.part, _say, newest=options.newest, only=options.only
+        ),
         "compare": lambda: commands.compare(settings, options.name, options.parts, _say),
     }
     return work[options.command]()

@@ -60,6 +60,21 @@ class Index:
 
 
 @dataclass(frozen=True, slots=True)
+class RoleFolder:
+    """A data folder of a site's role on one node. `address`: with the port of role-data."""
+
+    role: str
+    node: str
+    address: str
+    path: str
+
+    @property
+    def key(self) -> str:
+        """Return the key of its stream."""
+        return f"{self.role}/{self.node}{self.path}"
+
+
+@dataclass(frozen=True, slots=True)
 class Settings:
     """The names are those of the JSON file. A part without its section is not backed up."""
 
@@ -90,6 +105,7 @@ class Settings:
     index: Index | None = None  # part `logs`
     scheduler: Endpoints | None = None  # part `data`, with `agents`
     agents: Agents | None = None
+    roles: tuple[RoleFolder, ...] = ()  # part `roles`
     region: str = ""  # of an S3 bucket
     bucket_lookup: str = ""
     local_folders: tuple[str, ...] = ()  # of this node, with data that a backup saves

@@ -17,7 +17,7 @@ from services.common.zookeeper.sessions import Sessions
 from services.console.autoscaling import loop as autoscaling
 from services.console.data import loss, preview_end
 from services.console.errors import AwayError
-from services.console.platform import fencing
+from services.console.platform import fencing, removals
 from services.console.platform.context import Console
 from services.console.platform.service import Service
 from services.console.records import running
@@ -104,6 +104,7 @@ async def _conduct(console: Console, election: Election) -> None:
             group.create_task(loss.run(console))
             group.create_task(sets.run(console))
             group.create_task(courier.run(console))
+            group.create_task(removals.run(console))
             group.create_task(autoscaling.run(console))
             await conductor.run(console)
     except Exception:

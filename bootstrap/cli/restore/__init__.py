@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from bootstrap.backups import Restored
 
 HELP = "Restore the platform or a part of it from a backup, or missing log indices"
-_BY_ADMIN = ("zookeeper", "images", "logs")  # parts that the admin node reads from its own destination
+_BY_ADMIN = ("zookeeper", "images", "logs", "roles")  # parts that the admin node reads from its own destination
 _OF_DESTINATION = {
     "source": "--from",
     "password_file": "--password-file",
@@ -54,7 +54,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     index.add_argument(
         "--overwrite", action="store_true", help="replace existing indices; lines after the backup are lost"
     )
-    index.add_argument("--only", action="append", default=[], metavar="ROLE", help="only this role")
+    index.add_argument(
+        "--only", action="append", default=[], metavar="ROLE", help="only this role; with --part roles, also ROLE/NODE"
+    )
     guard.add_argument(parser)
 
 
@@ -63,7 +65,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     of_destination = _given(args, _OF_DESTINATION)
     newest = _given(args, {"newest": "--newest"})
     of_platform = [*of_destination, *_given(args, {"part": "--part", "plan": "--plan"}), *newest]
-    of_index = _given(args, _OF_INDEX)
+    of_index = [each for each in _given(args, _OF_INDEX) if (args.part, each) != ("roles", "--only")]
     _refuse_together(of_index, of_platform, "the snapshots of the log index are no part of a backup at a destination")
     if of_index or not (of_platform or _has_destination(args.env)):
         return _log_index(args, report)

@@ -30,6 +30,8 @@ def by_admin(args: argparse.Namespace, report: Report) -> ExitStatus:
     if args.part == "zookeeper":
         return _offer(ZooKeeper(plan.make(cluster), args.name, report), args, report)
     fresh.ensure(cluster, report)
+    if args.part == "roles":
+        return _offer(parts.Roles(plan.make(cluster), args.name, args.only, report), args, report)
     return _offer(parts.Loaded(plan.make(cluster), args.name, args.part, report), args, report)
 
 

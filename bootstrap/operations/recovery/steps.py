@@ -109,8 +109,9 @@ def _as_root(context: Order, nodes: Sequence[str], command: str, what: str) -> N
 
 
 def _load(context: Order, phase: Phase) -> PhaseResult:
-    service.call(context, "load", context.backup, zookeeper.ROLE, progress=partial(context.progress, phase.name))
-    return PhaseResult(changes={phase.nodes[0]: 1})
+    say = partial(context.progress, phase.name)
+    facts = service.call(context, "load", context.backup, zookeeper.ROLE, progress=say)["facts"]
+    return PhaseResult(changes={phase.nodes[0]: 1}, warnings=tuple(facts.get("notes", ())))
 
 
 def _anew(context: Order, phase: Phase) -> PhaseResult:

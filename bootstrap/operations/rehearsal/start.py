@@ -16,6 +16,7 @@ from bootstrap.base.errors import BackupError, OperatorError, UsageError
 from bootstrap.base.report import Report
 from bootstrap.drivers import image
 from bootstrap.operations.rehearsal import removal, steps, topology
+from bootstrap.operations.restore import roles
 from bootstrap.operations.restore.request import own_lineage
 from bootstrap.operations.run import run_operation
 from bootstrap.phases import Context
@@ -57,7 +58,8 @@ def _readable(real: Cluster, report: Report) -> Iterator[Cluster]:
 def _run(real: Cluster, destination: str, report: Report) -> tuple[Manifest, dict[str, list[str]], Outcome]:
     source, contents = _newest(real, report)
     chosen, name = contents.manifest, topology.name(real.env)
-    parts = list(dict.fromkeys(stream.part for stream in chosen.streams))
+    parts = list(dict.fromkeys(stream.part for stream in chosen.streams if stream.part != roles.PART))
+    source.verify(chosen, [roles.PART])  # the machines run no role of the site, so its data is only read
     folder = paths.state_dir(real.env) / "rehearsal"
     folder.mkdir(exist_ok=True)
     engine.ensure(lambda _node, text: report.progress("engine", text), image.programs())

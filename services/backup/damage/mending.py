@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from services.backup import earlier_boot, store
+from services.backup import earlier_boot, removals, store
 from services.backup.archive import places
 from services.backup.damage import files, record
 from services.backup.damage.copies import Copies
@@ -85,6 +85,7 @@ class Mending:
         if foreign := [each[:8] for each in lost if "utopia" not in catalogue.tags[each]]:
             text = f"snapshots of another program lack data: {' '.join(foreign)}"
             raise DamagedError(text, "remove them with `restic forget`, then run the same command again")
+        removals.give_up(self._settings, catalogue, lost)
         salvage, blobs = Salvage(catalogue.restic), set(listed(catalogue.restic, "blobs"))
         for entry in (each for each in catalogue.snapshots if each.snapshot in lost):
             if entry.role == STREAM:

@@ -40,7 +40,7 @@ def _blocks(agents: Agents, outcome: Outcome, facts: Json) -> Iterator[bytes]:
     for block in agents.read("GET", app.host, f"/v1/backups/{app.id}/{path}"):
         yield block
         tail = (tail + block[-_TAIL:])[-_TAIL:]
-    end = _last_line(app.host, tail)
+    end = last_line(app.host, tail)
     if end["changed"] and outcome.folder:
         raise AgentError(app.host, "files in `backup.folder` changed after the backup command had ended")
     if end["changed"] and app.has_command and not outcome.prepared:
@@ -52,7 +52,7 @@ def _blocks(agents: Agents, outcome: Outcome, facts: Json) -> Iterator[bytes]:
         facts["archive"] = end["archive"]
 
 
-def _last_line(host: str, tail: bytes) -> Json:
+def last_line(host: str, tail: bytes) -> Json:
     """Return the summary of a complete stream. The content of a file before it need not end with a newline."""
     try:
         end: Json = json.loads(tail[max(tail.rfind(b'{"end": '), tail.rfind(b'{"error": ')) :])

@@ -86,6 +86,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     document, lines = args.action(context.console(args), args)
     screen.json(document)
     screen.line("\n".join(lines))  # at once, so that `| head -n 1` does not look like a lost token
+    if isinstance(document, dict) and (warning := document.get("warning")):
+        screen.warn(warning)
     return Exit.OK
 
 

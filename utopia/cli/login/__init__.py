@@ -76,6 +76,8 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
         answer: dict[str, Any] = {"token": token, "expires": 0, "person": person}
     elif code:
         answer = console.post(f"/v1/welcome/{code}", {"password": _new_password(args)})
+        if warning := answer.get("warning"):
+            screen.warn(warning)
     elif about.get("company_login") and not args.user and not args.password_stdin:
         from utopia.cli.login import company
 
