@@ -14,7 +14,7 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from typing import IO, Any, Protocol
@@ -227,7 +227,8 @@ class Restic:
         """Store a small file with a Unix time. If we are killed, restic stores all or nothing, unlike with a pipe."""
         with tempfile.TemporaryFile() as file:
             file.write(content)
-            self.store_file(file, tags, time.strftime("--time=%Y-%m-%d %H:%M:%S", time.gmtime(moment)))
+            unbound = replace(self, bound=None)  # making room also stores such files
+            unbound.store_file(file, tags, time.strftime("--time=%Y-%m-%d %H:%M:%S", time.gmtime(moment)))
 
     def store_file(self, file: IO[bytes], tags: Sequence[str], *options: str) -> None:
         """Store all of an open file, or nothing."""

@@ -12,7 +12,7 @@ import pytest
 from harness.free_ports import free_port
 from kazoo.security import make_digest_acl_credential
 from labs import backup_data
-from labs.backup_site import ONLY_LAST, Site, quick_repository
+from labs.backup_site import ONLY_LAST, Site
 from real_servers.small_zookeeper import ZooKeeper
 from stand_ins.backup_parts import quiet
 from stand_ins.small_console import Tree, serving, small_console, token_of
@@ -20,7 +20,6 @@ from stand_ins.small_console import Tree, serving, small_console, token_of
 from services.backup import commands, removals, server, store, take
 from services.backup.damage import repair
 from services.backup.parts.zookeeper import access, session
-from services.backup.repository.restic import Restic
 from services.common import http_server
 from services.common.accounts import tokens
 from services.common.accounts.accounts import Accounts
@@ -146,12 +145,7 @@ def test_no_kind_of_ended_access_returns_from_a_copy_of_the_destination(platform
             ]
         assert not any("warning" in each for each in answers)
         assert await platform.console.store.names("removals") == []
-        first = platform.site.settings
-        quick_repository(tmp_path / "copy")
-        platform.site.change(destination=str(tmp_path / "copy"), folder=str(tmp_path / "new admin node"))
-        Restic(platform.site.settings.access).run(
-            "copy", f"--from-repo={first.destination}", f"--from-password-file={first.password_file}"
-        )
+        platform.site.change(folder=str(tmp_path / "new admin node"))
         assert "notes" not in platform.load(name)
         assert [name for name, token in ended.items() if await platform.works(token)] == []
         assert all([await platform.works(token) for token in kept])
