@@ -20,7 +20,7 @@ bootstrap init --network: Required if there is no such network.
 bootstrap init --provider: If `init` asks questions, it also asks for the log shipper.
 bootstrap init --host-key: Also for jump hosts.
 bootstrap node: Instances start elsewhere first. See docs/operate/nodes.md.
-bootstrap restore: In an environment with backups, and without `--part` or `--only`, it restores the whole platform. See docs/operate/backup.md.
+bootstrap restore: Without `--part` or `--only`, it restores the whole platform if that has backups. See docs/operate/backup.md.
 bootstrap ssh: It verifies the host key.
 bootstrap ssh NODE: The name of the node.
 bootstrap status: It answers within 3 seconds, or 10 if a service is late.

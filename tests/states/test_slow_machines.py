@@ -18,7 +18,8 @@ FOLDER, FACTOR = "/etc/systemd/system", 36
 def units(rendered):
     """Return the texts of units and drop-ins by path, with those that `bootstrap` installs itself."""
     files = {path: text for node in rendered.values() for path, text in node["files"].items()}
-    files |= {f"{FOLDER}/{file.name}": file.read_text() for file in paths.SALT.glob("wireguard/files/*")}
+    optional = (file for name in ("wireguard", "role-data") for file in paths.SALT.glob(f"{name}/files/*"))
+    files |= {f"{FOLDER}/{file.name}": file.read_text() for file in optional}
     for name in ("master", "api", "minion"):
         own = salt_files._service(name)
         assert own["/etc/systemd/system-generators/utopia-pace"][1] == 0o755
