@@ -33,6 +33,8 @@ SHARED = (  # used by all services
 DEFINITION = (
     "utopia/model/variables.py",
     "utopia/model/definition/",
+    "utopia/model/container_files/__init__.py",
+    "utopia/model/container_files/hidden.py",
     "utopia/model/image_name.py",
     "utopia/base/yaml_file.py",
 )

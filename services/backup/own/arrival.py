@@ -22,6 +22,7 @@ from services.backup.settings import Settings
 from utopia.base import atomic
 
 _SMALL = ("keys", "index", "snapshots")
+_HANDED = "own-backups-handed"
 _EVERY = 100  # files between two lines of progress
 
 
@@ -36,6 +37,12 @@ def stay(settings: Settings) -> bool:
     """Return whether earlier backups stay on this node, because the destination had others."""
     mark = _mark(settings)
     return places.exists(settings) and mark.exists() and mark.read_text() == settings.destination
+
+
+def handed(settings: Settings) -> str:
+    """Return the identity of the repository that a destination has got from this node, or ""."""
+    mark = Path(settings.folder, _HANDED)
+    return mark.read_text() if mark.exists() else ""
 
 
 def arrive(settings: Settings, say: Say) -> None:
@@ -95,6 +102,7 @@ def _hand_over(settings: Settings, say: Say) -> None:
             own_backups.check(name, content)
             if name not in copied or list(there.read([name])) != [content]:
                 files.put(there, name, content)
+    atomic.write(Path(settings.folder, _HANDED), ours[CONFIG])
     here.remove(CONFIG)
     for each in here.folder.iterdir():
         shutil.rmtree(each) if each.is_dir() else each.unlink()

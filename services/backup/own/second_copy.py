@@ -10,7 +10,7 @@ from contextlib import contextmanager, suppress
 
 from services.agent.data.own_backups import CONFIG
 from services.backup import status, store
-from services.backup.own import places
+from services.backup.own import arrival, places
 from services.backup.repository.errors import BackupError, BusyError
 from services.backup.settings import Settings
 
@@ -34,10 +34,7 @@ def update(settings: Settings, *, tidy: bool = False) -> str:
                     _send(settings, host, tidy=tidy)
                 except FileNotFoundError:  # a prune has rewritten the files meanwhile
                     _send(settings, host, tidy=tidy)
-            # Our files are now at the new host, or at a named destination.
-            is_needless = places.exists(settings) if host else not places.exists(settings)
-            if former not in ("", host) and is_needless and store.had_repository(settings):
-                _clear(settings, former)
+            if former not in ("", host) and _clear(settings, former):
                 former = ""
         except (BackupError, OSError) as error:
             problem = f"the second copy of the backups is not up to date: {error}"
@@ -87,8 +84,14 @@ def _send(settings: Settings, host: str, *, tidy: bool) -> None:
             there.remove(name)
 
 
-def _clear(settings: Settings, host: str) -> None:
+def _clear(settings: Settings, host: str) -> bool:
+    """Remove a former copy, if its repository is now at the new host or at a destination. Return whether it is gone."""
+    is_copied = settings.is_own and settings.copy_on
+    safe = places.local(settings).files().get(CONFIG) if is_copied else arrival.handed(settings)
     there = places.OnAgent(settings, host)
-    if host in there.agents.urls:  # else it has left the environment
-        for name in reversed(there.files()):
-            there.remove(name)
+    theirs = there.files() if host in there.agents.urls else {}  # else it has left the environment
+    if theirs and (not safe or theirs.get(CONFIG, safe) != safe):
+        return False
+    for name in reversed(theirs):
+        there.remove(name)
+    return True

@@ -2,4 +2,8 @@
 # line that matches nothing. An entry has `changelog`, which quotes one line of the next release, and the reported `lines`.
 # `…` stands for any text.
 
-[]
+- changelog: "| `production: true` without a destination |"
+  lines:
+    - '…: json.roles was […], is […"backup"…]'
+    - '…: json.nodes[].roles was […], is […"backup"…]'
+    - '…: json.rules[].from was […], is […"backup", "operator"]'
