@@ -3,7 +3,7 @@
 # `…` stands for any text.
 
 - changelog: "| `production: true` without a destination |"
-  lines:
-    - '…: json.roles was […], is […"backup"…]'
-    - '…: json.nodes[].roles was […], is […"backup"…]'
-    - '…: json.rules[].from was […], is […"backup", "operator"]'
+  lines: |
+    …: json.roles was […], is […"backup"…]
+    …: json.nodes[].roles was […], is […"backup"…]
+    …: json.rules[].from was […], is […"backup", "operator"]

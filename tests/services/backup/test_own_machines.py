@@ -146,7 +146,8 @@ def test_a_named_destination_gets_all_backups_with_a_new_password_after_an_inter
     assert (list(own.iterdir()), on(platform, "one").files()) == ([], {})
 
 
-@pytest.mark.parametrize("kind", ["sftp", pytest.param("s3", marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("kind", ["sftp", "s3"])
+@pytest.mark.nightly
 def test_a_server_gets_all_backups(platform, tmp_path, kind):
     site = admin(platform, tmp_path / "site")
     name = site.take(zookeeper={"": b"tree"}).name

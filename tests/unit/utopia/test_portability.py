@@ -19,7 +19,7 @@ from utopia.client.screen.output import Screen
 # Before you add a name, check its "Availability" in Python's documentation.
 EVERYWHERE = {
     "os": r"O_(CREAT|EXCL|RDONLY|RDWR|WRONLY)|[RX]_OK|access|pathsep|walk"
-    r"|close|devnull|dup2|environ|fdopen|fsencode|fsync|open|path|strerror|urandom",
+    r"|close|devnull|dup2|environ|fdopen|fsencode|fsync|open|path|strerror|urandom|utime",
     "signal": r"SIGINT|SIGTERM|SIG_IGN|signal",
     "socket": r"AF_INET6?|IPPROTO_TCP|SHUT_WR|SOCK_STREAM|SOL_SOCKET|SO_LINGER|TCP_NODELAY"
     r"|create_(connection|server)|gaierror|getaddrinfo|socket",

@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 import os
 import shutil
+import sys
 import tarfile
 from io import BufferedIOBase
 from pathlib import Path
@@ -49,7 +50,7 @@ def _create(folder: Path, member: tarfile.TarInfo) -> Path | None:
     names = ["_git" if each.lower() == ".git" else each for each in member.name.split("/")]
     if any(each in ("", ".", "..") for each in names):
         return None
-    if os.name == "nt" and any(set(each) & set("\\:") or each != each.rstrip(". ") for each in names):
+    if sys.platform == "win32" and any(set(each) & set("\\:") or each != each.rstrip(". ") for each in names):
         return None
     path = folder.joinpath(*names)
     try:

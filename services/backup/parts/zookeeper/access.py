@@ -16,7 +16,7 @@ _ROOT = "/utopia"
 _WAITING, _PEOPLE, _ROBOTS = (f"{_ROOT}/{each.FOLDER}" for each in (removals, accounts, robots))
 LOCKED = (
     "records of removed people and tokens are damaged at the destination, so older passwords, logins and CI tokens "
-    "are not restored. Log in as operator, and run `utopia admin people add` and `utopia admin tokens add` again"
+    "are not restored. Log in as operator, and add the people and the tokens again"
 )
 
 

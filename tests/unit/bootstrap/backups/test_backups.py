@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from bootstrap.backups import members
+from bootstrap.backups import members, service
 from bootstrap.base import paths
 from bootstrap.base.errors import ExitStatus
 from bootstrap.cli import main
@@ -16,6 +16,7 @@ from bootstrap.health import status
 from bootstrap.health.net import Answer, Login, UnansweredError
 from bootstrap.salt import whose_machines
 from bootstrap.topology import config
+from services.backup.repository.manifest import Manifest
 
 DETAILS = {
     "applogs-2026-01-01": {"size_in_bytes": 1000, "max_segments_per_shard": 2},
@@ -110,11 +111,11 @@ def settings(monkeypatch: pytest.MonkeyPatch, **snapshots: Any) -> None:
 
 
 def restore(*arguments: str) -> int:
-    return main(["restore", "--env", "prod", *arguments])
+    return main(["restore", "--env", "prod", "--only", "elasticsearch", *arguments])
 
 
 def backup(*arguments: str) -> int:
-    return main(["backup", "--env", "prod", *arguments])
+    return main(["backup", "--env", "prod", "--only", "elasticsearch", *arguments])
 
 
 def test_it_is_taken_and_waited_for(elastic: Elastic, capsys: pytest.CaptureFixture[str]) -> None:
@@ -126,6 +127,15 @@ def test_it_is_taken_and_waited_for(elastic: Elastic, capsys: pytest.CaptureFixt
     (taken,) = [(path, body) for method, path, body in elastic.asked if method == "PUT"]
     assert taken[0].startswith("/_snapshot/utopia/prod-20")
     assert "-verify-*" in taken[1]["indices"]
+
+
+def test_backups_on_the_own_machines_do_not_end_the_nightly_snapshots(elastic, monkeypatch, capsys) -> None:
+    settings(monkeypatch, type="fs")
+    elastic.snapshots, elastic.kept = [snapshot("prod-1")], []
+    taken = Manifest("20260104-000000", "platform", "prod", "a", "", 0, 1, ()).as_json()
+    monkeypatch.setattr(service, "call", lambda *_, **__: taken | {"removed": [], "retention": ""})
+    assert main(["backup", "--env", "prod", "--json"]) == ExitStatus.OK
+    assert [each["name"] for each in json.loads(capsys.readouterr().out)["backups"]] == ["prod-1", "20260104-000000"]
 
 
 def test_one_with_missing_shards_is_no_backup(elastic: Elastic, capsys: pytest.CaptureFixture[str]) -> None:

@@ -41,5 +41,5 @@ def test_the_copy_needs_nothing_of_the_operators_folder(tmp_path: Path, monkeypa
     assert config.artifacts(str(copy))["marathon"].size == 7
 
 
-def test_without_a_destination_there_is_no_copy() -> None:
-    assert topology_copy.wanted(config.load("prod")) == {}
+def test_without_backups_there_is_no_copy() -> None:
+    assert topology_copy.wanted(config.load("local")) == {}
