@@ -68,7 +68,7 @@ class Uploads:
 
     def follow(self, printed, start):
         """Run the command with this start that the platform has printed."""
-        command = re.search(rf"utopia ({start}(?: \S+)*)", printed)
+        command = re.search(rf"utopia ({start}\S*(?: \S+)*)", printed)
         assert command, printed
         self.app.utopia(f"{command[1]} --yes")
 
