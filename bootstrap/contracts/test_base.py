@@ -77,6 +77,7 @@ def test_ports(
     allowed |= {
         component_settings(name).get("libprocess_port", 0) for name in made.node_pillar[node.name]["components"]
     }
+    allowed.add(made.node_pillar[node.name].get("role_data", {}).get("port", 0))
     agent, edge = "mesos-agent" in node.roles, "ingress" in node.roles
     allowed |= firewall.opened_ports(cluster) | {firewall.PROOF_PORT, firewall.PROOF_CONTAINER_PORT}
     allowed |= {_LLMNR, *([firewall.INTERNAL_PORT] if edge else [])}
