@@ -59,6 +59,8 @@ def _parser() -> argparse.ArgumentParser:
     add("repair", help="read the whole destination, repair it, and take a backup")
     add("read-back", help="read the next share of the destination")
     add("note-damage", help="record damage that another computer has found").add_argument("text")
+    again = add("repeat-removals", help="remove the people and tokens again that were removed after a Unix time")
+    again.add_argument("since", type=float)
     state = add("status", help="judge the newest backup and the last attempt")
     state.add_argument("--refresh", action="store_true", help="ask the destination for the newest backup")
     verify = add("verify", help="read a whole backup, and check it")
@@ -131,6 +133,7 @@ def _command(settings: Settings, options: argparse.Namespace) -> dict[str, Any]:
         "repair": lambda: repair.repair(settings, _say, partial(take.platform, settings, _say, by="operator")),
         "read-back": lambda: commands.read_back(settings, _say),
         "note-damage": note_damage,
+        "repeat-removals": lambda: commands.repeat_removals(settings, options.since),
         "list": lambda: commands.listing(settings),
         "status": current,
         "verify": lambda: commands.verify(settings, options.name, options.parts, _say),

@@ -120,6 +120,14 @@ def load(
     return {"name": backup.name, "part": part, "facts": facts}
 
 
+def repeat_removals(settings: Settings, since: float) -> dict[str, Any]:
+    """End the access again that ZooKeeper has got back from its own files of this time."""
+    from services.backup.parts import zookeeper  # the other commands start faster without kazoo
+
+    with store.reading(settings) as catalogue:
+        return zookeeper.repeat(settings, removals.after(settings, catalogue, since, settings.lineage))
+
+
 def compare(
     settings: Settings, name: str, only: Sequence[str], say: Say, named: Callable[[str], Part] = parts.named
 ) -> dict[str, Any]:
@@ -150,7 +158,7 @@ def stored(catalogue: Catalogue, backup: Manifest, part: str) -> list[Stored]:
 
 
 def _to_load(settings: Settings, catalogue: Catalogue, backup: Manifest, part: str) -> list[Stored]:
-    later = removals.after(settings, catalogue, backup) if part == "zookeeper" else ()
+    later = removals.after(settings, catalogue, backup.taken, backup.lineage) if part == "zookeeper" else ()
     return [replace(each, removals=later) for each in stored(catalogue, backup, part)]
 
 

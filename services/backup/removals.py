@@ -15,7 +15,6 @@ from dataclasses import asdict
 from services.backup import store
 from services.backup.repository.catalogue import Catalogue
 from services.backup.repository.errors import DamagedError
-from services.backup.repository.manifest import Manifest
 from services.backup.repository.restic import FILE, Restic
 from services.backup.settings import Settings
 from services.common.accounts.removals import Removal
@@ -40,16 +39,16 @@ def add(settings: Settings, records: Collection[Removal]) -> None:
                 _store(settings, catalogue.restic, records)
 
 
-def after(settings: Settings, catalogue: Catalogue, backup: Manifest) -> tuple[Removal, ...]:
-    """Return the records that a backup may lack. Raise BackupError."""
-    start, found = backup.taken - MARGIN_SECONDS, []
-    for snapshot, until in _snapshots(catalogue, {backup.lineage, settings.lineage}).items():
+def after(settings: Settings, catalogue: Catalogue, taken: float, lineage: str) -> tuple[Removal, ...]:
+    """Return the records that a state of this time and lineage may lack. Raise BackupError."""
+    start, found = taken - MARGIN_SECONDS, []
+    for snapshot, until in _snapshots(catalogue, {lineage, settings.lineage}).items():
         try:
             found += _read(catalogue, snapshot) if until > start else []
         except DamagedError as error:  # the restore must go on, and locks the logins instead
             log.warning("records of removals are lost: %s", error)
             found.append(Removal(LOST, until))
-    return tuple(each for each in found if each.at > (backup.taken if each.path == LOST else start))
+    return tuple(each for each in found if each.at > (taken if each.path == LOST else start))
 
 
 def merge(settings: Settings, catalogue: Catalogue, oldest: float) -> None:

@@ -7,6 +7,7 @@ import uuid
 from collections.abc import Sequence
 from functools import partial
 
+from bootstrap.backups import service
 from bootstrap.base import paths
 from bootstrap.base.errors import OperatorError, RefusedError
 from bootstrap.health import View, zookeeper
@@ -15,6 +16,7 @@ from bootstrap.operations.restore.zookeeper import PART, ZooKeeper
 from bootstrap.operations.stores import majority
 from bootstrap.operations.stores.repair import Repair, Survey, Way, finish, step, way
 from bootstrap.phases.live import marks, members
+from bootstrap.topology import backup
 from bootstrap.topology.plan import Phase, in_turn
 from services.backup.repository.manifest import Manifest
 from utopia.model.names import some
@@ -139,8 +141,20 @@ def _empty(context: Repair) -> None:
 
 
 def _rewound(context: Repair, files: Phase, until: float) -> tuple[Phase, ...]:
-    mark = step("clients learn that the data is older", context.nodes, partial(marks.rewound, until=until), "mark")
+    mark = step("clients learn that the data is older", context.nodes, partial(_mark, until), "mark")
     return _finished(context, plans.rewind(context.plan, files, mark))
+
+
+def _mark(until: float, context: Repair) -> None:
+    """Also repeat the later removals. A destination that is away must not stop the repair."""
+    marks.rewound(context, until=until)
+    if until and context.cluster.with_role(backup.ROLE):
+        try:
+            notes = service.call(context, "repeat-removals", str(until))["notes"]
+        except OperatorError as error:
+            notes = [f"remove the people and tokens again that you removed since then: {error.what}"]
+        for note in notes:
+            context.report.warning(note)
 
 
 def _finished(context: Repair, phases: Sequence[Phase]) -> tuple[Phase, ...]:

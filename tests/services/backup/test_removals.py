@@ -6,7 +6,6 @@ import asyncio
 import json
 import time
 from contextlib import asynccontextmanager
-from dataclasses import replace
 
 import pytest
 from harness.free_ports import free_port
@@ -100,9 +99,8 @@ class Platform:
         return [each for each, tags in self.site.catalogue().tags.items() if tags["utopia"] == removals.ROLE]
 
     def stored(self):
-        catalogue = self.site.catalogue()
-        oldest = replace(catalogue.manifest(catalogue.find()), taken=0.0)
-        return [each.path for each in removals.after(self.site.settings, catalogue, oldest)]
+        found = removals.after(self.site.settings, self.site.catalogue(), 0.0, self.site.settings.lineage)
+        return [each.path for each in found]
 
 
 @pytest.fixture
@@ -113,7 +111,7 @@ def platform(tmp_path, zookeeper, monkeypatch):
 
 
 @pytest.mark.parametrize("release", ["this", "0.6.0"])
-def test_no_kind_of_ended_access_returns_from_a_copy_of_the_destination(platform, release, tmp_path):
+def test_no_kind_of_ended_access_returns_on_a_new_admin_node(platform, release, tmp_path):
     async def story():
         ask, accounts = platform.ask, platform.accounts
         operator = await token_of(platform.console, "ops1", (), operator=True)
@@ -173,6 +171,22 @@ def test_a_name_that_was_given_again_stays_only_in_later_backups(platform):
         assert commands.compare(platform.site.settings, newer, (), quiet)["differences"] == {"zookeeper": []}
         removals.add(platform.site.settings, [Removal("people/dev3", time.time())])  # as during a rehearsal
         assert commands.compare(platform.site.settings, newer, (), quiet)["differences"] == {"zookeeper": []}
+
+    asyncio.run(story())
+
+
+def test_earlier_files_of_zookeeper_revive_no_one_either(platform):
+    async def story():
+        removed, kept = await platform.person("dev3"), await platform.person("dev4")
+        platform.fill(platform.tree.nodes)
+        since = time.time()
+        assert await platform.accounts.remove("dev3")
+        async with platform.service():
+            assert await handing.warning(platform.console) == {}
+        assert platform.site.run("repeat-removals", str(since)) == {"notes": []}
+        with session.opened(platform.site.settings.zookeeper) as client:
+            platform.tree.nodes = {path: (node.data, 0) for path, node in session.read(client).items()}
+        assert [await platform.works(token) for token in (removed, kept)] == [False, True]
 
     asyncio.run(story())
 

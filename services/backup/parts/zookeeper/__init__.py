@@ -15,6 +15,7 @@ from services.backup.parts.zookeeper.nodes import Nodes, parent, top
 from services.backup.removals import LOST
 from services.backup.repository.errors import DamagedError, NoSuchBackupError, PartError
 from services.backup.settings import Settings
+from services.common.accounts.removals import Removal
 from services.common.zookeeper import restore_mark
 from services.common.zookeeper.restore_mark import Mark
 
@@ -64,6 +65,15 @@ def load(settings: Settings, stored: Sequence[Stored], say: Say) -> dict[str, An
         writing.put_all(client, live, dict.fromkeys(_marks(settings), mark.encode()))
     notes = {"notes": [access.LOCKED]} if any(each.path == LOST for each in later) else {}
     return {"nodes": len(saved), "id": mark.id, **notes}
+
+
+def repeat(settings: Settings, later: Sequence[Removal]) -> dict[str, Any]:
+    """Apply removals to the present trees, while no console runs."""
+    with session.opened(session.section(settings)) as client:
+        live = session.read(client)
+        if not writing.write(client, access.repeated(live, live, later), live):
+            raise PartError("another client changes the accounts")
+    return {"notes": [access.LOCKED] if any(each.path == LOST for each in later) else []}
 
 
 def compare(settings: Settings, stored: Sequence[Stored], say: Say) -> list[str]:
