@@ -62,6 +62,7 @@ def _fetch_all(console: Console, app: str, kept: list[Json], screen: Screen) -> 
     top, written = Path(f"rescued-{app.partition('/')[2]}"), 0
     try:
         top = _new_folder(top)
+        ignored = _keep_out(top)
         for each in kept:
             folder = _new_folder(top / f"{time.strftime('%Y%m%d-%H%M%S', time.localtime(each['ended']))}-{_name(each)}")
             each["folder"], path = str(folder), app_path(app, "data", "kept", each["host"], each["id"])
@@ -87,7 +88,19 @@ def _fetch_all(console: Console, app: str, kept: list[Json], screen: Screen) -> 
         for file, name in each.get("renamed", {}).items():
             screen.line(f"{each['folder']}/{file} is {name}, whose name this computer cannot use.")
     screen.gap()
-    screen.line(f"Wrote {written} file{'s' * (written != 1)} of {app} to {top}. Keep it out of git and of your image.")
+    screen.line(f"Wrote {written} file{'s' * (written != 1)} of {app} to {top}. {ignored}")
+
+
+def _keep_out(top: Path) -> str:
+    """Keep users' files from the next commit and the next image. Return what was done."""
+    from utopia.client.machine import build_context
+
+    (top / ".gitignore").write_bytes(b"*\n")
+    if not Path("Dockerfile").is_file():
+        return "Git ignores that folder; keep it out of your image."
+    with (file := build_context.ignore_file(Path(), Path("Dockerfile"))).open("ab") as lines:
+        lines.write(f"\n/{top}\n".encode())
+    return f"Git ignores that folder, and {file} now names it."
 
 
 def _new_folder(wanted: Path) -> Path:

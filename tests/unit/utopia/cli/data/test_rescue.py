@@ -11,6 +11,7 @@ from stand_ins import ended_containers
 
 from utopia import cli
 from utopia.client.console import client
+from utopia.client.machine import build_context
 
 UPLOAD = {"app/uploads/a.png": b"picture" * 100_000}
 
@@ -41,7 +42,7 @@ def rescue(platform, capsys):
 
 
 def fetched(top="rescued-cart"):
-    files = [each.relative_to(top) for each in Path(top).rglob("*") if each.is_file()]
+    files = [each.relative_to(top) for each in Path(top).glob("*/**/*") if each.is_file()]
     return {(each.parts[0][-4:], "/".join(each.parts[1:])): (top / each).read_bytes() for each in files}
 
 
@@ -59,6 +60,16 @@ def test_each_instance_gets_a_new_folder_and_a_record(engine, platform, rescue):
     engine.containers.clear()
     assert rescue("6e4f")[0] == 0
     assert (fetched(), fetched("rescued-cart-2")) == (expected, {("6e4f", "queue.db"): b"rows"})
+
+
+def test_the_files_reach_neither_git_nor_the_next_image(engine, rescue):
+    engine.end("5d3e", UPLOAD)
+    Path("Dockerfile").write_text("COPY . .")
+    Path(".dockerignore").write_text("node_modules")
+    assert ".dockerignore now names it" in rescue()[1]
+    for name in ("node_modules", "rescued-cart/any/a.png"):
+        assert build_context.is_ignored(Path.cwd(), Path("Dockerfile").resolve(), name)
+    assert Path("rescued-cart/.gitignore").read_text() == "*\n"
 
 
 @pytest.mark.parametrize(
