@@ -97,7 +97,7 @@ def test_from_one_folder_to_several_and_back(bare_image, tmp_path, monkeypatch):
     assert both["/data"].stat().st_ino == inode
     both["/more"].rmdir()
     both["/more"].symlink_to(tmp_path)
-    with pytest.raises(TaskError, match="not a folder"):
+    with pytest.raises(TaskError, match="folder was lost"):
         start("/more")
 
 
