@@ -16,7 +16,7 @@ platform:
   signs: [/var/lib/utopia, /etc/utopia, /var/cache/utopia, /srv/utopia/salt, /opt/saltstack/salt/.stamp]
   paths:
     - /etc/{utopia,edge-address,elasticsearch-exporter,elasticsearch-retention,log-shipper}
-    - /etc/utopia-{backup,console,data,exporter,links,registry,router,scheduler}
+    - /etc/utopia-{backup,console,data,exporter,links,registry,role-data,router,scheduler}
     - /etc/systemd/system/haproxy.service.d/edge-address.conf
     - /etc/systemd/system/utopia_background.slice
     - /etc/systemd/system-generators/utopia-pace
