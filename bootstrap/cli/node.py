@@ -24,6 +24,10 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         "another; remove: take out of the platform and of cluster.yaml; replace: set up a new machine under the name",
     )
     parser.add_argument("nodes", nargs="+", metavar="NODE", help="a name, or a range such as 'agent-[1:5]'")
+    text = "with replace: the name or address of the new machine, which is written into cluster.yaml"
+    parser.add_argument("--address", default="", metavar="HOST", help=text)
+    text = "with replace: the fingerprint of the new machine, so that no one has to confirm it"
+    parser.add_argument("--host-key", default="", metavar="SHA256:...", help=text)
     operation.add_arguments(parser)
     operation.add_downtime(parser)
     operation.add_data_loss(parser)
@@ -34,7 +38,7 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run the phases of the action. After a failure, the same command completes it."""
     from bootstrap.cli.shared import chosen_nodes, fresh
     from bootstrap.operations import new_hosts
-    from bootstrap.operations.node import start
+    from bootstrap.operations.node import new_machine, start
     from bootstrap.operations.node.order import DESTRUCTIVE, Operation
     from bootstrap.phases import Context
     from bootstrap.phases.live import last_copies
@@ -46,7 +50,10 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     destroys = args.action in DESTRUCTIVE
     if args.accept_data_loss and not destroys:
         raise UsageError(f"{args.action} loses no data", next_step="leave out --accept-data-loss")
+    if (args.address or args.host_key) and args.action != "replace":
+        raise UsageError(f"{args.action} needs no new machine", next_step="leave out --address and --host-key")
     nodes = chosen_nodes.named(args.nodes, start.candidates(cluster, args.action), "these nodes are not known")
+    cluster, edit = new_machine.prepare(cluster, nodes, args.address, args.host_key)
     order = start.order(cluster, args.action, nodes, accepted=args.accept_downtime, lost=args.accept_data_loss)
     context = Operation(order, report.progress)
     phases = start.remaining(context)
@@ -55,6 +62,9 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     action = f"{args.action}s {brief(nodes)}, with the data there"
     guard.confirm(cluster.env, production=cluster.production and destroys, action=action, given=args.yes)
     if args.action == "replace":
+        if edit:
+            edit.write()
+            report.warning(f"{edit.path} now has the new machine: commit it")
         order = replace(order, after=new_hosts.record(cluster, report, replaced=nodes))
         context = Operation(order, report.progress)
         phases = start.remaining(context)

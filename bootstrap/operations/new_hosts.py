@@ -45,7 +45,7 @@ def record(
         replaced = [node.name for node in cluster.nodes]
     found = _found(cluster, report, {*_never_passed(cluster), *replaced} - {*skip}, replaced)
     if values := _differences(cluster, found):
-        edit, written = _edit(cluster, values, anew)
+        edit, written = edited(cluster, values, anew)
         edit.write()
         found = _encrypted_like(written, found)
         for line in _lines(values):
@@ -57,7 +57,7 @@ def preview(cluster: Cluster, report: Report) -> tuple[Cluster, list[str]]:
     """Return the cluster as `record` would, and the values that it would write."""
     found = _found(cluster, report, _never_passed(cluster), ())
     if values := _differences(cluster, found):
-        found = _encrypted_like(_edit(cluster, values, None)[1], found)
+        found = _encrypted_like(edited(cluster, values)[1], found)
     return found, _lines(values)
 
 
@@ -146,12 +146,12 @@ def _lines(values: _Values) -> list[str]:
     return [f"{'.'.join(keys)}: {value} ({meanings[keys[0]]})" for keys, value in values.items()]
 
 
-def _edit(cluster: Cluster, values: _Values, anew: Record | None) -> tuple[removal_edit.Edit, Cluster]:
+def edited(cluster: Cluster, values: _Values, anew: Record | None = None) -> tuple[removal_edit.Edit, Cluster]:
     """Return the validated edit, and its result. Raise UsageError with the values if the operator must write them."""
     path = cluster.path.resolve()
     old = removal_edit.text_of(path)
     try:
-        new = node_edit.apart(old, [keys[1] for keys in values if keys[0] == "nodes"])
+        new = node_edit.apart(old, [keys[-2] for keys in values if len(keys) > 1])
         new = yaml_edit.set_nested(new, values)
         written = _validated(path, new, anew)
     except ValueError as error:
@@ -162,7 +162,7 @@ def _edit(cluster: Cluster, values: _Values, anew: Record | None) -> tuple[remov
             cause=str(error),
             next_step="correct that, or write these values yourself; then run the same command again",
         ) from None
-    return removal_edit.Edit(path, old, new), written
+    return removal_edit.Edit(path, old, new), replace(written, path=cluster.path)
 
 
 def _validated(path: Path, text: str, anew: Record | None) -> Cluster:

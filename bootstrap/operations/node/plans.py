@@ -55,8 +55,8 @@ def _remove(order: Order, plan: Plan) -> tuple[Phase, ...]:
 
 def _replace(order: Order, plan: Plan, leaving: tuple[str, ...]) -> tuple[Phase, ...]:
     if (admin := admin_of(order.after)) in order.nodes and len(order.nodes) > 1:
-        first = "restore --part admin" if order.after.with_role("backup") else f"node replace {admin}"
-        raise RefusedError(f"the replacement of other nodes needs {admin}", next_step=f"first: bootstrap {first}")
+        step = f"first: bootstrap node replace {admin}"
+        raise RefusedError(f"the replacement of other nodes needs {admin}", next_step=step)
     for role in (ensemble_record.ROLE, MASTER):
         if len(names := [node.name for node in order.after.with_role(role) if node.name in order.nodes]) > 1:
             raise RefusedError(

@@ -14,6 +14,7 @@ from bootstrap.base.report import Report
 from bootstrap.drivers import own_address, ssh_access
 from bootstrap.drivers.ssh import SshDriver
 from bootstrap.operations import new_hosts
+from bootstrap.operations.node import new_machine
 from bootstrap.ssh import keys
 from bootstrap.topology import config
 from bootstrap.topology.model import CA_FILE
@@ -111,6 +112,44 @@ def test_a_command_continues_with_the_own_address(cloud, monkeypatch, words):
     init()
     cli.main([*words, "--env", "one"])
     assert seen == facts()[0] == ["10.0.0.7"]
+
+
+@pytest.mark.parametrize("host", [SECOND, "next.example"])
+@pytest.mark.parametrize("old", [FIRST, "10.0.0.7"])
+@pytest.mark.parametrize("own", [SECOND, "10.0.0.8"])
+def test_a_replacement_writes_its_address_once(cloud, monkeypatch, host, old, own):
+    def stop(context, *_):
+        seen.append(facts(context.cluster)[:2])
+        raise RefusedError("far enough")
+
+    seen, words = [], ["node", "replace", "admin-1", "--env=one", "--yes=one", f"--address={host}"]
+    monkeypatch.setattr("bootstrap.operations.node.start.run", stop)
+    cloud.rent(FIRST, old)
+    cloud.rent(SECOND, own)
+    init()
+    before = record().path.read_text()
+    assert (cli.main([*words, "--plan"]), config.locate("one").read_text()) == (0, before)
+    cli.main(words)
+    cli.main(words)
+    assert seen == [([own], [host])] * 2
+    assert facts()[:2] == seen[0]
+
+
+def test_a_replacement_needs_the_new_key_if_the_topology_has_the_old_one(cloud):
+    old, new = (f"SHA256:{letter * 43}" for letter in "AB")
+    init(FIRST, f"--host-key={FIRST}={old}")
+    with pytest.raises(UsageError, match="host key of the old admin-1"):
+        new_machine.prepare(config.load("one"), ["admin-1"], SECOND, "")
+    cluster, _ = new_machine.prepare(config.load("one"), ["admin-1"], SECOND, new)
+    assert (ssh_access.given_keys(cluster), facts(cluster)[1]) == ({"admin-1": (new,)}, [SECOND])
+
+
+@pytest.mark.parametrize("address", ["a b", "10.0.0.300", "{x: 1}", "10.0.0.[1:2]", "::1"])
+def test_a_bad_address_changes_no_file(cloud, address):
+    init()
+    before = config.locate("one").read_text()
+    assert cli.main(["node", "replace", "admin-1", "--env=one", "--yes=one", f"--address={address}"]) == 2
+    assert config.locate("one").read_text() == before
 
 
 def test_a_preview_writes_nothing(cloud):
