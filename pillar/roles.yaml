@@ -311,9 +311,9 @@ roles:
     summary: Container images, pushed by developers and pulled by the agents
     components: [utopia-services, utopia-registry, registry-garbage]
     needs: [admin, zookeeper]
-    counts: [1]
+    counts: [1, 2]
     ports: {https: 5000/tcp}
-    callers: {https: [ingress, mesos-agent, console, backup, operator]}
+    callers: {https: [ingress, mesos-agent, console, registry, backup, operator]}
     probe: registry
     restart: {utopia-registry: "1"}
     secrets: [zookeeper-console, registry-pull, registry-backup]
@@ -408,9 +408,9 @@ roles:
     summary: Collects the metrics of all nodes, keeps them for a while, and raises alerts
     components: [prometheus, alertmanager]
     needs: [monitoring]
-    counts: [1]
-    ports: {prometheus: 9090/tcp, alertmanager: 9093/tcp}
-    callers: {prometheus: [console, operator], alertmanager: [alerts, operator]}
+    counts: [1, 2]
+    ports: {prometheus: 9090/tcp, alertmanager: 9093/tcp, gossip: 9094/tcp}
+    callers: {prometheus: [console, operator], alertmanager: [alerts, operator], gossip: [alerts]}
     probe: prometheus
     requires: {compact: 85}
     restart: {prometheus: "1", alertmanager: "1"}
@@ -429,9 +429,9 @@ roles:
     summary: Backs up the whole platform to one destination, on a schedule
     components: [utopia-services, utopia-backup]
     needs: [admin]  # and nothing else: a restore uses it before the other services start
-    counts: [1]
+    counts: [1, 2]
     ports: {https: 8090/tcp}
-    callers: {https: [console, operator]}
+    callers: {https: [console, backup, operator]}
     probe: backup
     restart: {utopia-backup: "1"}
     secrets:

@@ -22,6 +22,7 @@ GROUPS = {
     "agent": ("docker", "mesos-agent"),
     "edge": ("ingress",),
 }
+_TWICE = ("alerts", "registry")  # with three control nodes, one of them has these too, so that any host may be lost
 _COMMENTS = {
     "admin": "The Salt master, alerts and the image registry. Applications keep running without it.",
     "control": "Three control nodes tolerate one failure. A node keeps its zookeeper_id for life.",
@@ -147,10 +148,14 @@ def _settings(answers: Answers) -> str:
 def _nodes(addresses: Mapping[str, Sequence[IPv4Address]], providers: Mapping[str, str]) -> list[str]:
     lines = []
     members = {group: set(addresses[group]) for group in GROUPS}
+    controls = addresses["control"]
+    second = next(each for each in controls if each not in members["admin"]) if len(controls) >= 3 else None
     for address, name in node_names(addresses).items():
         groups = [group for group in GROUPS if address in members[group]]
         node: dict[str, Any] = {"address": str(address), "roles": [role for each in groups for role in GROUPS[each]]}
-        if "admin" in groups and providers.get("monitoring") == "newrelic":
+        if address == second:
+            node["roles"] += _TWICE
+        if "alerts" in node["roles"] and providers.get("monitoring") == "newrelic":
             node["roles"].remove("alerts")  # Prometheus would find no exporters
         if "control" in groups:
             node["zookeeper_id"] = addresses["control"].index(address) + 1

@@ -419,7 +419,7 @@ def _node_pillar(
             pillars[node.name] |= {role.name: component_settings.of(cluster, role.name) for role in rows}
             pillars[node.name] |= own_data.of_node(cluster, node)
         if backup.ROLE in node.roles:
-            pillars[node.name]["backup"] = backup.of(cluster)
+            pillars[node.name]["backup"] = backup.of(cluster, node)
         if edge_address.ROLE in node.roles:
             pillars[node.name]["edge_address"] = edge_address.of(cluster, node)
         if later := [each.component for each in cluster.after_roles if node.name in each.nodes]:

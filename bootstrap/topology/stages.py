@@ -100,7 +100,7 @@ class Route:
     def leaps(self) -> tuple[str, ...]:
         """Return the roles that would lose their data or their majority without stages."""
         start, end = self.start, self.end
-        carried = tuple(role for role in end if self.target.roles[role].carry and start[role] != end[role])
+        carried = tuple(role for role in end if self._is_carried(role, start, end))
         return carried if is_one_step(start[ZOOKEEPER], end[ZOOKEEPER]) else (ZOOKEEPER, *carried)
 
     def stages(self) -> tuple[Stage, ...]:
@@ -122,7 +122,7 @@ class Route:
         for name in sorted(end[ZOOKEEPER] - members):
             yield Action.JOIN, {ZOOKEEPER: (members := members | {name})}
         others = [role for role in end if start[role] != end[role] and role not in (ZOOKEEPER, ADMIN_ROLE)]
-        if carried := {role: end[role] for role in others if self.target.roles[role].carry}:
+        if carried := {role: end[role] for role in others if self._is_carried(role, start, end)}:
             yield Action.CARRY, carried
             yield Action.START, carried
         others = [role for role in others if role not in carried]
@@ -135,6 +135,11 @@ class Route:
             yield Action.LEAVE, {ZOOKEEPER: (members := members - {name})}
         if start[ADMIN_ROLE] != end[ADMIN_ROLE]:
             yield Action.ADMIN, {ADMIN_ROLE: end[ADMIN_ROLE]}
+
+    def _is_carried(self, role: str, start: Holders, end: Holders) -> bool:
+        """Return whether its data is copied. Without a leader, a further member starts empty beside the others."""
+        row = self.target.roles[role]
+        return bool(row.carry and (start[role] != end[role] if row.leader else start[role] - end[role]))
 
     def _holders(self, nodes: Collection[Node]) -> Holders:
         written = (name for name, row in self.target.roles.items() if not row.added and name != BASE_ROLE)

@@ -67,6 +67,8 @@ def test_every_host_gets_the_roles_of_all_its_groups(seed):
     cluster = config.load("stage")
     for role, members in zip(("admin", "zookeeper", "mesos-agent", "ingress"), groups.values(), strict=True):
         assert {str(node.address) for node in cluster.with_role(role)} == set(members)
+    for role in ("alerts", "registry"):
+        assert len(cluster.with_role(role)) == min(2, len(groups["control"]))
 
 
 @pytest.mark.parametrize("user", ["no", "010", "a: b", "x # y", "CORP\\jörg", "[a], 'b'"])

@@ -27,6 +27,7 @@ def shuffled(chance):
 def test_safe_additions_need_no_stage():
     assert placed() == LOCAL
     assert route(LOCAL, placed(ingress=NAMES, elasticsearch=NAMES[:5], zookeeper=NAMES[:4])).stages() == ()
+    assert route(LOCAL, placed(registry=NAMES[:2], alerts=NAMES[:2])).stages() == ()
 
 
 def test_deleted_nodes_and_abandoned_data_need_no_stage():
