@@ -410,7 +410,7 @@ roles:
     needs: [monitoring]
     counts: [1, 2]
     ports: {prometheus: 9090/tcp, alertmanager: 9093/tcp, gossip: 9094/tcp}
-    callers: {prometheus: [console, operator], alertmanager: [alerts, operator], gossip: [alerts]}
+    callers: {prometheus: [console, alerts, operator], alertmanager: [alerts, operator], gossip: [alerts]}
     probe: prometheus
     requires: {compact: 85}
     restart: {prometheus: "1", alertmanager: "1"}

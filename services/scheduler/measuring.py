@@ -10,7 +10,9 @@ from services.scheduler.deployments.manager import DeploymentManager
 from services.scheduler.instances.instance import Condition
 from services.scheduler.launching.engine import Engine
 from services.scheduler.metrics import Metrics
+from services.scheduler.placement import pins
 from services.scheduler.root import Root
+from utopia_lib.model.definition import labels
 
 _STARTS = (Condition.PROVISIONED, Condition.STAGING, Condition.STARTING)
 # Marathon's counters for events that never happen here. They stay 0, and exist because dashboards expect them.
@@ -67,9 +69,20 @@ def connect(metrics: Metrics, root: Root, engine: Engine, deployments: Deploymen
     )
     ledger = engine.runner.ledger
     metrics.gauge("utopia.runs.active.gauge", lambda: len(ledger.all_active()))
-    metrics.gauge_by_job(
+    metrics.gauge_by(
         "utopia_job_failing",
+        ("app", "scheduled_job"),  # Prometheus sets `job` itself
         lambda: {(each.app, each.job): int(each.failing) for each in ledger.histories() if each.schedule},
+    )
+    metrics.gauge_by(
+        "utopia_app_data",
+        ("app", "host", "kind"),
+        lambda: {
+            (app.id[1:], host, "database" if labels.DATABASE in app.labels else "application"): 1
+            for app in root.group.all_apps().values()
+            if app.instances and pins.has_data(app) and labels.PREVIEW not in app.labels
+            for host in pins.named_hosts(app)
+        },
     )
     metrics.counter("marathon.mesos.offers.incoming.counter")
     for name in (*_NEVER, *_OUT_OF_MEMORY.values()):

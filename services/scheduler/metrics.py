@@ -12,6 +12,7 @@ when the name is used again.
 
 from __future__ import annotations
 
+import json
 import math
 import re
 import statistics
@@ -125,7 +126,7 @@ class Metrics:
         self._counters: dict[str, Counter] = {}
         self._counted: dict[str, Callable[[], int]] = {}
         self._by_app: dict[str, Callable[[], Mapping[str, int]]] = {}
-        self._by_job: dict[str, Callable[[], Mapping[tuple[str, str], int]]] = {}
+        self._labelled: dict[str, tuple[tuple[str, ...], Callable[[], Mapping[tuple[str, ...], int]]]] = {}
         self._gauges: dict[str, Callable[[], float]] = {}
         self._meters: dict[str, Meter] = {}
         self._timers: dict[str, Timer] = {}
@@ -142,9 +143,9 @@ class Metrics:
         """Add a counter with the label `app`, for Prometheus only. Ids of applications need no escaping."""
         self._by_app[name] = read
 
-    def gauge_by_job(self, name: str, read: Callable[[], Mapping[tuple[str, str], int]]) -> None:
-        """Add a gauge with the labels `app` and `scheduled_job`, for Prometheus only, which sets `job` itself."""
-        self._by_job[name] = read
+    def gauge_by(self, name: str, labels: tuple[str, ...], read: Callable[[], Mapping[tuple[str, ...], int]]) -> None:
+        """Add a gauge with labels, for Prometheus only."""
+        self._labelled[name] = labels, read
 
     def meter(self, name: str) -> Meter:
         """Return the meter with this name."""
@@ -181,9 +182,11 @@ class Metrics:
             lines += [f"# TYPE {_flat(name)} counter", f"{_flat(name)} {number}"]
         for name, counts in sorted(self._by_app.items()):
             lines += [f"# TYPE {name} counter", *(f'{name}{{app="{app}"}} {n}' for app, n in counts().items())]
-        for name, values in sorted(self._by_job.items()):
+        for name, (labels, values) in sorted(self._labelled.items()):
             lines.append(f"# TYPE {name} gauge")
-            lines += [f'{name}{{app="{app}",scheduled_job="{job}"}} {n}' for (app, job), n in values().items()]
+            for texts, number in values().items():
+                quoted = (json.dumps(text, ensure_ascii=False) for text in texts)
+                lines.append(f"{name}{{{','.join(map('{}={}'.format, labels, quoted))}}} {number}")
         for name, timer in sorted(self._timers.items()):
             flat, quantiles = _flat(name), timer.quantiles()
             lines.append(f"# TYPE {flat} summary")
