@@ -21,7 +21,7 @@ EMBED = "embed=app.tasks&embed=app.deployments&embed=app.readiness"
 REQUEST_SECONDS = stretched(20.0)
 CONNECT_SECONDS = stretched(3.0)
 NO_LEADER = (502, 503, 504)
-SILENCE_SECONDS = 60.0  # Marathon sends an empty line now and then; a stream that says nothing is dead
+SILENCE_SECONDS = stretched(22.0)  # Marathon sends an empty line every 10 s, our scheduler every 5 s
 
 
 class MarathonError(Exception):
