@@ -453,4 +453,4 @@ roles:
     doors: {https: /v1/status}
     passwords: {backup-operator: {user: operator}}
     carry: {utopia-backup: [/var/lib/utopia-backup, /var/lib/utopia-own-backups]}
-    wipe: {utopia-backup: [/etc/utopia-backup, /var/lib/utopia-backup/topology]}
+    wipe: {utopia-backup: [/etc/utopia-backup, /var/lib/utopia-backup/topology, /var/lib/utopia-backup/admin-files]}

@@ -13,3 +13,6 @@ include:
 {%- if 'edge-address' not in pillar.node.roles %}
   - base.no-edge-address
 {%- endif %}
+{%- if 'backup' not in pillar.node.roles %}
+  - base.no-backup
+{%- endif %}

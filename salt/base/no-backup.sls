@@ -1,4 +1,4 @@
-# The admin node has lost the role backup, or never had it. The backups at a former destination stay.
+# This node has lost the role backup, or never had it. The backups at a former destination stay.
 stop taking backups:
   units.stopped:
     - name: utopia-backup
