@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from bootstrap.artifacts import apt_sources, debian_system, image_sources
-from bootstrap.base import engine, paths
+from bootstrap.base import engine, paths, tar
 from bootstrap.base.errors import ArtifactError, DiskFullError
 from bootstrap.base.process import Progress, run
 from bootstrap.topology import debian
@@ -90,7 +90,7 @@ BUILDERS: Mapping[str, Builder] = {
         {},
         (
             _SERVICES / "wheels.py",
-            _SERVICES / "archive.py",
+            Path(tar.__file__),
             _SERVICES / "requirements.lock",
             paths.CHECKOUT / "packaging" / "salt" / "install.sh",
             Path(debian.__file__),
@@ -101,7 +101,7 @@ BUILDERS: Mapping[str, Builder] = {
         {},
         (
             _SERVICES / "release.py",
-            _SERVICES / "archive.py",
+            Path(tar.__file__),
             _SERVICES / "cli_wheel.py",
             _SERVICES / "manual.py",
             *manual_files(paths.CHECKOUT / "docs"),

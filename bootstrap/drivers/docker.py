@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import io
-import tarfile
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, TypeVar
 
-from bootstrap.base import pace, paths
+from bootstrap.base import pace, paths, tar
 from bootstrap.base.errors import MachinesError, OperatorError
 from bootstrap.base.process import Progress, run
 from bootstrap.drivers import docker_boot, docker_machine, docker_network, docker_refit
@@ -318,16 +316,7 @@ def refusal(cluster: Cluster, node: Node, existing: Existing | None) -> Machines
 
 def _key_archive(key: str) -> bytes:
     """Return a tar stream with .ssh/authorized_keys for root."""
-    buffer = io.BytesIO()
-    content = f"{key}\n".encode()
-    with tarfile.open(fileobj=buffer, mode="w") as archive:
-        folder = tarfile.TarInfo(".ssh")
-        folder.type, folder.mode = tarfile.DIRTYPE, 0o700
-        archive.addfile(folder)
-        file = tarfile.TarInfo(".ssh/authorized_keys")
-        file.size, file.mode = len(content), 0o600
-        archive.addfile(file, io.BytesIO(content))
-    return buffer.getvalue()
+    return tar.pack({".ssh/": (b"", 0o700), ".ssh/authorized_keys": (f"{key}\n".encode(), 0o600)})
 
 
 def await_booted(cluster: Cluster) -> None:

@@ -5,9 +5,10 @@ Salt uses a cached file only if it has the master's checksum.
 
 from __future__ import annotations
 
-import io
+import gzip
 import tarfile
 
+from bootstrap.base import tar
 from bootstrap.salt.files import STATES, Files
 from bootstrap.topology.model import OWN_STATES
 
@@ -18,11 +19,9 @@ UNPACK = f"(umask 077; mkdir -p {_CACHE}; tar -xzmf {ARCHIVE} --no-same-owner -C
 
 def archive(states: Files) -> Files:
     """Return the file for UNPACK. The operator's states stay out: they may be large, and for few nodes."""
-    buffer = io.BytesIO()
-    with tarfile.open(fileobj=buffer, mode="w:gz", compresslevel=3) as packed:
-        for path, (content, mode) in states.items():
-            member = tarfile.TarInfo(path.removeprefix(f"{STATES}/"))
-            member.size, member.mode = len(content), 0o600
-            if mode & 0o044 and not member.name.startswith(f"{OWN_STATES}/"):  # the files of their roles are private
-                packed.addfile(member, io.BytesIO(content))
-    return {ARCHIVE: (buffer.getvalue(), 0o600)}
+    members = {
+        path.removeprefix(f"{STATES}/"): (content, 0o600)
+        for path, (content, mode) in states.items()
+        if mode & 0o044 and not path.startswith(f"{STATES}/{OWN_STATES}/")  # the files of their roles are private
+    }
+    return {ARCHIVE: (gzip.compress(tar.pack(members, tarfile.PAX_FORMAT), compresslevel=3), 0o600)}

@@ -5,10 +5,11 @@ Secrets are in the archive only, so they are in no argument list, and files are 
 
 from __future__ import annotations
 
-import io
 import re
 import tarfile
 from collections.abc import Mapping
+
+from bootstrap.base import tar
 
 _SUFFIX = ".utopia-new"
 _PATH = re.compile(r"(/[A-Za-z0-9@_+][A-Za-z0-9@._+-]*|/\.[a-z][A-Za-z0-9._-]*)+/?")
@@ -45,17 +46,9 @@ def changed_of(output: str) -> list[str]:
 
 def pack(files: Mapping[str, tuple[bytes, int]]) -> bytes:
     """Return an archive for UNPACK. Keys are absolute paths. A key that ends in "/" is a folder with its mode."""
-    buffer = io.BytesIO()
-    with tarfile.open(fileobj=buffer, mode="w", format=tarfile.GNU_FORMAT) as archive:
-        for path, (content, mode) in sorted(files.items()):
-            if not _PATH.fullmatch(path):
-                raise ValueError(f"a file for a host needs a plain absolute path, not '{path}'")
-            if path.endswith("/"):
-                member = tarfile.TarInfo(path.strip("/"))
-                member.type = tarfile.DIRTYPE
-            else:
-                member = tarfile.TarInfo(path.strip("/") + _SUFFIX)
-                member.size = len(content)
-            member.mode = mode
-            archive.addfile(member, io.BytesIO(content))
-    return buffer.getvalue()
+    members = {}
+    for path, file in sorted(files.items()):
+        if not _PATH.fullmatch(path):
+            raise ValueError(f"a file for a host needs a plain absolute path, not '{path}'")
+        members[path.lstrip("/") + ("" if path.endswith("/") else _SUFFIX)] = file
+    return tar.pack(members, tarfile.GNU_FORMAT)

@@ -13,12 +13,11 @@ import sys
 import tarfile
 from pathlib import Path
 
-import archive
 import cli_wheel
 import manual
 
 from bootstrap.artifacts import builders
-from bootstrap.base import paths
+from bootstrap.base import paths, tar
 
 FILE = "utopia-services_1.tar"
 SCRIPT = "package/dist/htmx.min.js"
@@ -52,7 +51,7 @@ def main() -> int:
     given = parser.parse_args()
     files = release(paths.CHECKOUT, htmx(given.source) if given.source else b"")
     target = given.output / FILE
-    archive.write(target, files)
+    target.write_bytes(tar.pack(dict(sorted(files.items()))))
     print(target)
     return 0
 

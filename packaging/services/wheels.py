@@ -7,10 +7,8 @@ import sys
 import tempfile
 from pathlib import Path
 
-import archive
-
 from bootstrap.artifacts import wheelhouse
-from bootstrap.base import paths
+from bootstrap.base import paths, tar
 from bootstrap.base.errors import OperatorError
 
 FILE = "utopia-service-wheels_1.tar"
@@ -35,7 +33,8 @@ def main() -> int:
             print("\n".join([error.what, *error.lines]), file=sys.stderr)
             return 1
         files = {path.name: (path.read_bytes(), 0o644) for path in folder.iterdir()}
-    archive.write(target, {**files, INSTALLER.name: (INSTALLER.read_bytes(), 0o755)})
+    files[INSTALLER.name] = (INSTALLER.read_bytes(), 0o755)
+    target.write_bytes(tar.pack(dict(sorted(files.items()))))
     print(target)
     return 0
 

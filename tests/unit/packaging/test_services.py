@@ -104,7 +104,7 @@ def test_the_console_has_htmx_from_its_package(release: ModuleType, tree: Path, 
 def test_the_same_files_make_the_same_archive(release: ModuleType, tree: Path, tmp_path: Path) -> None:
     made = []
     for name in ("a.tar", "b.tar"):
-        release.archive.write(tmp_path / name, release.release(tree.parent))
+        (tmp_path / name).write_bytes(release.tar.pack(release.release(tree.parent)))
         made.append((tmp_path / name).read_bytes())
         (tree / "router/__init__.py").touch()
     assert made[0] == made[1]
@@ -114,7 +114,7 @@ def test_a_program_runs_from_its_own_release_though_another_is_current(
     release: ModuleType, tree: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(release, "LAUNCHER", release.LAUNCHER.replace(release.PYTHON, sys.executable))
-    release.archive.write(tmp_path / "r.tar", release.release(tree.parent))
+    (tmp_path / "r.tar").write_bytes(release.tar.pack(release.release(tree.parent)))
     (tmp_path / "releases" / "one").mkdir(parents=True)
     subprocess.run(["tar", "-xf", tmp_path / "r.tar", "-C", tmp_path / "releases" / "one"], check=True)
     (tmp_path / "current").symlink_to("releases/one")
@@ -196,10 +196,10 @@ def test_what_makes_another_release(
 
 def test_the_builders_read_what_they_are_made_of() -> None:
     services = {str(path.relative_to(paths.CHECKOUT)) for path in builders.BUILDERS["services"].inputs()}
-    assert {"services/__init__.py", "packaging/services/release.py", "packaging/services/archive.py"} <= services
+    assert {"services/__init__.py", "packaging/services/release.py", "bootstrap/base/tar.py"} <= services
     assert not any("/." in name or "__pycache__" in name for name in services)
     wheels = {path.name for path in builders.BUILDERS["service-wheels"].inputs()}
-    assert wheels == {"wheels.py", "archive.py", "requirements.lock", "install.sh", "debian.py"}
+    assert wheels == {"wheels.py", "tar.py", "requirements.lock", "install.sh", "debian.py"}
 
 
 def test_the_wheels_are_those_that_the_tests_run_with() -> None:
