@@ -14,6 +14,7 @@ from services.scheduler.deployments.manager import DeploymentManager
 from services.scheduler.deployments.parts import Parts
 from services.scheduler.deployments.readiness import ReadinessChecker
 from services.scheduler.drains import expiry
+from services.scheduler.drains.balancer import Balancer
 from services.scheduler.drains.mover import Mover
 from services.scheduler.drains.report import Reporter
 from services.scheduler.events import EventBus
@@ -57,6 +58,7 @@ class Core:
     mover: Mover
     drain_reporter: Reporter
     agents: Agents
+    balancer: Balancer
 
     @property
     def registry(self) -> Registry:
@@ -218,6 +220,11 @@ def assemble(
     revive = settings.min_revive_offers_interval / 1000
     reporter = Reporter(engine, mover, apps=root.apps, deployments=deployments.for_app, revive_seconds=revive)
     agents = Agents(engine.mesos.agents)
+    balancer = Balancer(engine, mover, apps=root.apps, locked=locked)
+    engine.spreading = balancer.successors
+
+    async def spread_out() -> None:
+        await balancer.run(agents)
 
     async def expire_drains() -> None:
         await expiry.run(engine.drains, agents)
@@ -235,7 +242,20 @@ def assemble(
     measuring.connect(metrics, root, engine, deployments)
     metrics.gauge("marathon.leadership.duration.gauge.seconds", lambda: clock.since(started_at))
     metrics.gauge("marathon.http.event-streams.active.gauge", lambda: bus.subscribers)
-    ended = asyncio.create_task(engine.run(mover.run, expire_drains, *more), name="engine")
+    ended = asyncio.create_task(engine.run(mover.run, expire_drains, spread_out, *more), name="engine")
     return Core(
-        settings, store, bus, root, engine, deployments, readiness, metrics, started_at, ended, mover, reporter, agents
+        settings,
+        store,
+        bus,
+        root,
+        engine,
+        deployments,
+        readiness,
+        metrics,
+        started_at,
+        ended,
+        mover,
+        reporter,
+        agents,
+        balancer,
     )

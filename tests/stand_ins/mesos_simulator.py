@@ -173,6 +173,18 @@ class MesosSimulator:
             self._tell(task, task.state, "REASON_SLAVE_REREGISTERED")
             self._forward(task)
 
+    def fail_over(self, *absent: str) -> None:
+        """Become a new master that expects these agents, and knows nothing about their tasks."""
+        self.disconnect()
+        self.expected |= set(absent)
+        for agent_id in absent:
+            self.agents[agent_id].reachable = False
+
+    def register(self, agent_id: str) -> None:
+        """Let an expected agent find the new master. Unlike after `return_agent`, its tasks are not reported."""
+        self.expected.remove(agent_id)
+        self.agents[agent_id].reachable = True
+
     def agent_gone(self, agent_id: str) -> None:
         """Mark the agent as gone for good, as an operator does."""
         agent = self.agents.pop(agent_id)
@@ -507,6 +519,8 @@ class MesosSimulator:
         for entry in asked:
             task_id = entry["task_id"]["value"]
             task = self.tasks.get(task_id)
+            if (task.agent.id if task else entry.get("agent_id", {}).get("value")) in self.expected:
+                continue
             if task is not None:
                 state = task.state if task.agent.reachable else "TASK_UNREACHABLE"
                 self._tell(task, state, "REASON_RECONCILIATION")

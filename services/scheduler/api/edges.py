@@ -26,7 +26,7 @@ def note_reader(context: Context, request: web.Request) -> None:
 async def post(context: Context, request: web.Request) -> web.StreamResponse:
     """Record a report (204). It can hold up any deployment, so only routers and operators may send one.
 
-    While drains move applications, an edge that follows moves gets their ids (200).
+    While instances move to other hosts, an edge that follows moves gets the ids of their applications (200).
     An edge that counts requests also gets the stopping tasks of removed applications.
     """
     if request[auth.LOGIN].name != context.settings.edge_login:
@@ -44,7 +44,7 @@ async def post(context: Context, request: web.Request) -> web.StreamResponse:
         if instance := core.registry.get(instance_of_task(task_id)):
             core.engine.killer.end_drain(instance)
     wanted: dict[str, object] = {}
-    if report.follows_moves and (moving := core.mover.moving()):
+    if report.follows_moves and (moving := [*core.mover.moving(), *core.balancer.moving()]):
         wanted["moving"] = moving
     if report.busy is not None and (removed := core.engine.killer.removed()):
         wanted["removed"] = {each.task_id: [(each.hostname, port) for port in each.host_ports] for each in removed}

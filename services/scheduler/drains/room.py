@@ -37,6 +37,13 @@ class Forecast:
         return count, ""
 
 
+def fitting(app: App, instances: Iterable[Instance], agents: Iterable[Agent]) -> frozenset[str]:
+    """Return the hosts that can run one more instance. It ignores ports and roles."""
+    tally = Tally(app, instances)
+    needs = {name: thousandths(getattr(app, name)) for name in SCALARS}
+    return frozenset(each.hostname for each in agents if _obstacle(needs, tally, each, each.free) is None)
+
+
 def observed(item: Item) -> str:
     """Return why the last offer of each agent was not used."""
     counts = Counter(reasons[0] for reasons in item.summary.last.values() if reasons)

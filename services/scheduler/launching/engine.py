@@ -19,6 +19,8 @@ from services.scheduler.instances.instance import RUNS, Instance
 from services.scheduler.instances.registry import Registry
 from services.scheduler.instances.timers import Timers
 from services.scheduler.launching import drain_book
+from services.scheduler.launching.absentees import Absentees
+from services.scheduler.launching.false_starts import FalseStarts
 from services.scheduler.launching.health_checker import HealthChecker
 from services.scheduler.launching.killer import TAKEOVER_DRAINS, Killer
 from services.scheduler.launching.latecomers import Latecomers
@@ -82,6 +84,7 @@ class Engine:
     ) -> None:
         self.vault = vault
         self.adoption = adoption
+        self.spreading: Callable[[App], int] = lambda _: 0  # the extra instances of a move to an emptier host
         self._store = store
         self._bus = bus
         self._stored_id = framework_id
@@ -110,6 +113,19 @@ class Engine:
         self.latecomers = Latecomers(
             adoption, self.mesos, self.registry, queue=self.queue, strays=self.strays, apps=apps
         )
+        self.absentees = Absentees(
+            self.mesos,
+            settings.agent_proof_port,
+            lost=self._lose,
+            returned=self._reconcile,
+            released=self._judge_again,
+        )
+
+        def app_of(app_id: str) -> App | None:
+            return apps().get(app_id)
+
+        self.false_starts = FalseStarts(app_of)
+        self.registry.listen(self.false_starts.instance_changed)
         self.launcher = Launcher(
             self.mesos,
             self.queue,
@@ -134,13 +150,10 @@ class Engine:
             decline_seconds=settings.decline_offer_duration / 1000,
             revive_interval=settings.min_revive_offers_interval / 1000,
             runner=self.runner,
-            held=self.strays.hold,
+            held=lambda app: self.strays.hold(app) or self.absentees.hold(app),
+            avoided=self.false_starts.hosts,
         )
         self.drains.listen(self._judge_again)
-
-        def app_of(app_id: str) -> App | None:
-            return apps().get(app_id)
-
         takeover = len(self.registry.all()) > 0
         self.edges = Edges(
             settings.edge_patience_seconds,
@@ -230,6 +243,7 @@ class Engine:
             self.runner.run,
             self.timetable.run,
             self.latecomers.run,
+            self.absentees.run,
         )
         tasks = [asyncio.create_task(part(), name=part.__qualname__) for part in parts]
         try:
@@ -282,6 +296,7 @@ class Engine:
                 self._bus.publish("scheduler_registered_event", frameworkId=framework_id, master=master)
             else:
                 self._bus.publish("scheduler_reregistered_event", master=master)
+            await self.absentees.subscribed()
             self.launcher.subscribed()
             self.killer.reconnected()
             self.reconciler.subscribed()
@@ -292,7 +307,18 @@ class Engine:
             self._bus.publish(RELEASE_COMMAND, appId=run.app, runId=run.id)
 
     def _successors(self, app: App) -> int:
-        return self.replacer.successors(app)
+        return max(self.replacer.successors(app), self.spreading(app))
+
+    def _lose(self, agent_id: str) -> None:
+        """Report the tasks of an agent as unreachable, as the master will."""
+        attempts = (run.attempt for run in self.runner.ledger.all_active())
+        tasks = [each.task_id for each in self.registry.all() if each.agent_id == agent_id]
+        for task_id in [*tasks, *(each.task for each in attempts if each and each.agent == agent_id)]:
+            status = {"task_id": {"value": task_id}, "agent_id": {"value": agent_id}, "state": "TASK_UNREACHABLE"}
+            self.statuses.handle(status | {"message": "Its agent is silent, and has not found the new Mesos master"})
+
+    def _reconcile(self) -> None:
+        self.reconciler.subscribed()
 
     def _judge_again(self) -> None:
         self.launcher.judge_again()

@@ -6,7 +6,7 @@ import asyncio
 import logging
 import random
 import time
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -55,7 +55,7 @@ class Launcher:
 
     `deploying(app id)`: a deployment controls the application and runs its readiness checks. `enforces_role(app id)`:
     its top-level group does. `unfit(instance, message)`: it cannot get its secrets.
-    `held(app)`: none of its instances may start now.
+    `held(app)`: none of its instances may start now. `avoided(app)`: the hosts that come last.
     """
 
     def __init__(
@@ -74,6 +74,7 @@ class Launcher:
         revive_interval: float = 5.0,
         runner: Runner | None = None,
         held: Callable[[App], bool] = lambda _: False,
+        avoided: Callable[[App], Collection[str]] = lambda _: (),
     ) -> None:
         self.launched = 0  # tasks sent to Mesos
         self.declined = 0  # declined offers
@@ -85,6 +86,7 @@ class Launcher:
         self._task_settings = task_settings or task_info.TaskSettings()
         self._unfit = unfit
         self._held = held
+        self._avoided = avoided
         self.policy = policy or matching.Policy()
         self._max_per_offer = max_instances_per_offer
         self._decline_seconds = decline_seconds
@@ -194,7 +196,7 @@ class Launcher:
         """
         pace = Pace()
         places: list[_Place] = []
-        choosing = [item for item in wanted if spread.is_wanted(item.app)]
+        choosing = [item for item in wanted if spread.is_wanted(item.app) or self._avoided(item.app)]
         tries = min(_TRIES, max(_FEW_TRIES, _TRIES_OF_ROUND // len(documents)))
         self._first = random.randrange(len(wanted))  # noqa: S311 - other pairs than in the last round
         filled = []
@@ -209,7 +211,9 @@ class Launcher:
         for item in sorted(choosing, key=lambda item: item.count):  # a large one would use up all offers
             most = min(len(places), max(_TRIES, _TRIES_OF_ROUND // len(choosing)))
             with apart(item.app.id):
-                if not await self._spread(item, random.sample(places, most), pace):
+                some, avoided = random.sample(places, most), self._avoided(item.app)
+                first = [place for place in some if place.offer.hostname not in avoided] if avoided else []
+                if not (await self._spread(item, first, pace) and await self._spread(item, some, pace)):
                     postponed.add(item.app.id)
         wanted = [item for item in wanted if item.app.id not in postponed]
         for _ in range(self._max_per_offer):
@@ -225,7 +229,9 @@ class Launcher:
     async def _spread(self, item: Item, places: Sequence[_Place], pace: Pace) -> bool:
         """Place instances on the emptiest hosts that fit. Return False if the rest gets a better choice soon."""
         app = item.app
-        if app.instances > 1 and self._demand.awaits_revival(item):
+        if not places or self._queue.get(app.id) is not item:
+            return True
+        if (app.instances > 1 or self._avoided(app)) and self._demand.awaits_revival(item):
             return False
         present = (i for i in self._registry.of(app.id).values() if not self.policy.barred(app, i.hostname))
         crowd = spread.Crowd(i for i in present if i.condition.is_active and i.version >= app.last_config_change_at)

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 
 from services.scheduler import clock
 from services.scheduler.definitions.app import App
-from services.scheduler.instances.instance import Instance, instance_of_task
+from services.scheduler.instances.instance import Condition, Instance, instance_of_task
 from services.scheduler.instances.registry import Change, Registry
 from services.scheduler.links.directory import Directory
 from services.scheduler.links.refusals import Refusals
@@ -132,3 +132,5 @@ class Feeds:
     def _instance_changed(self, instance: Instance, change: Change) -> None:
         if change is Change.FORGOTTEN:
             self._left_at.pop(instance.task_id, None)
+        elif instance.condition is Condition.UNREACHABLE:  # nothing waits for its agent, until that confirms a feed
+            self._agents.setdefault(instance.hostname, _Agent(-math.inf)).followed_at = -math.inf
