@@ -8,6 +8,8 @@ from typing import NamedTuple
 from services.scheduler.policy import refusals
 from simulation.cluster.mesos import EXITED
 
+ELECTION_SECONDS = 20  # ZooKeeper elects a leader, and then ends the session of the leading master
+
 
 class Fault(NamedTuple):
     kind: str
@@ -107,6 +109,17 @@ class Faults:
         for task in [each for each in mesos.tasks.values() if reboots and each.agent.id == host]:
             mesos.update(task, "TASK_GONE", reason="REASON_SLAVE_RESTARTED")
         world.loop.call_later(seconds, mesos.return_agent, host, context=mesos.process.context)
+
+    def lose_leading_host(self, agent, seconds):
+        """Cut off an agent, and end all leaders with it. The next Mesos master waits for the agent to register."""
+        world, mesos = self._world, self._world.mesos
+        self._note("split agent", agent, seconds)
+        world.network.split(agent, world.sockets.addresses, seconds)
+        mesos.fail_over(agent)
+        self.elect_mesos(ELECTION_SECONDS)
+        for kind in ("scheduler", "console"):
+            self.lose_host(world.stored.candidates(kind)[0], seconds)
+        world.loop.call_later(seconds, mesos.register, agent, context=mesos.process.context)
 
     def _note(self, kind, subject, seconds=0.0):
         story, now = self._world.story, self._world.loop.now

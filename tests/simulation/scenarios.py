@@ -233,5 +233,6 @@ async def router_watch_without_path(world):
     world.faults.elect_zookeeper(1)
 
 
-import simulation.late_requests  # noqa: E402 - it adds its scenarios
+import simulation.host_scenarios  # noqa: E402 - it adds its scenarios
+import simulation.late_requests  # noqa: E402
 import simulation.set_scenarios  # noqa: E402, F401

@@ -20,12 +20,19 @@ def path(host: str) -> str:
     return f"left/{host}"
 
 
-async def catch_up(console: Console, app: str, host: str) -> None:
-    """Mark the folders of TEAM/NAME on its former hosts, and drop those from the record. Raise ConsoleError."""
+async def catch_up(console: Console, app: str, host: str) -> bool:
+    """Mark the folders of TEAM/NAME on its former hosts, and drop those from the record. Raise ConsoleError.
+
+    Return whether none is left.
+    """
+    is_done = True
     for former in await folders.former_hosts(console.store, app, host):
         is_removed = former not in agents.access(console.settings, "the data folders")[0]
         if is_removed or await mark(console, app, former, host):
             await folders.forget(console.store, app, former)
+        else:
+            is_done = False
+    return is_done
 
 
 async def mark(console: Console, app: str, former: str, host: str) -> bool:

@@ -121,8 +121,9 @@ async def _check(console: Console, app: App, folder: _Folder, turns: dict[str, a
         elif folder.is_lost and not is_lost and not app.instances:
             await _delete(console, f"/v2/queue{app.id}/delay")
         folder.is_lost = is_lost
-        if not answer.get("moved_to"):  # otherwise ZooKeeper was restored, and another host is the right one
-            await departures.catch_up(console, app.id[1:], host)
+        # With `moved_to`, ZooKeeper was restored, and another host is the right one.
+        if not answer.get("moved_to") and not await departures.catch_up(console, app.id[1:], host):
+            folder.pause = LEAST_PAUSE  # the former host must learn it soon after its return
     except ConsoleError as error:
         log.info("%s: its data folder is not checked: %s: %s", app.id[1:], error.what, error.cause)
     except Exception:  # one odd definition must not end the leader's term

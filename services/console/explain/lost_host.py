@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import asyncio
+from collections.abc import Sequence
 from functools import partial
 
 from services.console.errors import AwayError
-from services.console.explain import drained, risks
+from services.console.explain import capacity, drained, risks
 from services.console.explain.problem import Problem
 from services.console.platform import backup_service, drains, mesos
 from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import folders
+from services.console.records.documents import Json
 from services.console.records.progress import serves
+from utopia_lib.service.constraints import HOSTNAME_FIELDS
 
 _SECONDS = 2.5  # the agent gets 2
 _KEPT_SECONDS = 4.0
@@ -26,7 +30,49 @@ async def problem(console: Console, app: App) -> Problem | None:
         return None
     ask = partial(backup_service.is_unsaved, console.settings, app.id[1:])
     is_unsaved = bool(folders.engine_of(app)) and await console.shared.get(("unsaved", app.id), ask, _KEPT_SECONDS)
-    return explained(app, has_backups=console.settings.has_backups, is_unsaved=is_unsaved)
+    target = await _survivor(console, app, host) if risks.has_data(app) else ""
+    return explained(app, has_backups=console.settings.has_backups, is_unsaved=is_unsaved, target=target)
+
+
+def short(host: str) -> str:
+    """Return the words for `status`."""
+    return f"its host {host} does not answer"
+
+
+async def in_rows(console: Console, rows: Sequence[Json], apps: Sequence[Json]) -> list[Json]:
+    """Name the host in each row that is down because Mesos lacks it. `apps`: Marathon's documents."""
+    pinned = {each["id"].strip("/"): drains.pinned_to(each) for each in apps}
+    hosts = [
+        pinned.get(f"{row['team']}/{row['name']}") if row["problem"] and not row["healthy"] else "" for row in rows
+    ]
+    if not any(hosts):
+        return list(rows)
+    try:
+        here = {"", None, *await _connected(console), *await drains.known(console)}
+    except (AwayError, TimeoutError):
+        return list(rows)
+    return [row if on in here else row | {"problem": short(str(on))} for row, on in zip(rows, hosts, strict=True)]
+
+
+async def _connected(console: Console) -> set[str]:
+    agents = await console.shared.within(_SECONDS, "agents in time", partial(mesos.slaves, console))
+    return {each["hostname"] for each in agents if each.get("active")}
+
+
+async def _survivor(console: Console, app: App, lost: str) -> str:
+    """Return the host with the most free memory that can run the application, or "" if none is known."""
+    rules = [each for each in app.definition["constraints"] if each[0] not in HOSTNAME_FIELDS or each[1] != "IS"]
+    definition = {**app.definition, "constraints": rules, "instances": 1}
+    try:
+        async with asyncio.timeout(_SECONDS):
+            agents = await mesos.usable(console, definition)
+    except (AwayError, TimeoutError):
+        return ""
+    closed = {lost, *await drains.known(console), *await drains.failing(console)}
+    ordered = sorted(
+        (each for each in agents if each.hostname not in closed), key=lambda x: (-x.free["mem"], x.hostname)
+    )
+    return next((each.hostname for each in ordered if capacity.assess(definition, [each], ())["fits"]), "")
 
 
 def is_unreachable(app: App) -> bool:
@@ -40,18 +86,17 @@ async def _is_silent(console: Console, app: App, host: str) -> bool:
     if is_unreachable(app):
         return True
     try:
-        # Until the master notices, which takes 10 minutes after an election, instance and agent must be silent.
+        # Until the master notices, instance and agent must be silent.
         if any(each.check.is_silent or each.unreached for each in app.instances):
             ask = partial(mesos.silent, console, [host])
             return bool(await console.shared.within(_SECONDS, ("silent", host), ask, _KEPT_SECONDS))
-        agents = await console.shared.within(_SECONDS, "agents in time", partial(mesos.slaves, console))
+        return host not in await _connected(console)
     except (AwayError, TimeoutError):  # of Mesos, which is no evidence about the host
         return False
-    return not any(each["hostname"] == host and each.get("active") for each in agents)
 
 
-def explained(app: App, *, has_backups: bool, is_unsaved: bool = False) -> Problem:
-    """Explain the loss, and the way to another host. `is_unsaved`: no backup of the database is known."""
+def explained(app: App, *, has_backups: bool, is_unsaved: bool = False, target: str = "") -> Problem:
+    """Explain the loss, and the way to the host `target`. `is_unsaved`: no backup of the database is known."""
     name, host = app.id[1:], drains.pinned_to(app.definition)
     wait = f"ask an operator about {host}; {name} starts by itself when the host returns"
     if not risks.has_data(app):
@@ -64,4 +109,5 @@ def explained(app: App, *, has_backups: bool, is_unsaved: bool = False) -> Probl
         search = f"utopia database backups {name}    searches the destination"
         return Problem(f"{text} No backup of it is known.", next=[wait, search])
     restore = f"database restore {name} --at latest" if folders.engine_of(app) else f"data restore -a {name}"
-    return Problem(text, next=[wait, f"utopia {restore} --to HOST    if the host is lost for good"])
+    remark = "if the host is lost for good" + ("" if target else ". No other host is known to have room for it now")
+    return Problem(text, next=[wait, f"utopia {restore} --to {target or 'HOST'}    {remark}"])

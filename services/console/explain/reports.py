@@ -20,6 +20,7 @@ from services.console.explain import (
     jobs,
     last_known,
     lost_data,
+    lost_host,
     open_calls,
     refused_calls,
     serving,
@@ -79,6 +80,7 @@ async def _rows(console: Console, *, hurried: bool) -> list[Json]:
         if _failed(releases, [str(each["id"]) for each in changing[name]])
     ]
     rows = status.rows(documents, deploying, time.time(), failed, unreached=unreached, failing=failing)
+    rows = await lost_host.in_rows(console, rows, documents)
     if steady:
         rows = [canary.in_state(row | steady.get(f"{row['team']}/{row['name']}", {})) for row in rows]
     if late:

@@ -108,6 +108,7 @@ async def gather(console: Console, name: str) -> Situation:
         previous=previous,
         changes=differences(before, spec) if before else (),
         deploying=job.release if job else None,
+        stopped_for=job.do if job and job.target and job.instances_before else "",
         starts=starts,
         failing=failing.get(name),
         unrouted=await evidence.unrouted(console, app, spec.application),

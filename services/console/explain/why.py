@@ -31,7 +31,7 @@ from services.console.platform.mesos import Agent
 from services.console.platform.task_messages import Reason
 from services.console.records import failures, specs
 from services.console.records.changes import Change
-from services.console.records.documents import Release
+from services.console.records.documents import LIVE, Release
 from services.console.records.failures import LISTEN
 from services.console.records.progress import serves, still_starting
 from utopia_lib.messages import no_contact
@@ -64,6 +64,7 @@ class Situation:
     previous: Release | None = None
     changes: Sequence[Change] = field(default=())
     deploying: int | None = None
+    stopped_for: str = ""  # a move or a restore is in progress, which stops the instance
     starts: int | None = None
     failing: Requests | None = None
     may_return: bool = True  # the checks would accept a rollback to `previous`
@@ -91,6 +92,9 @@ def explain(situation: Situation) -> Json:
     problems: list[Problem] = []
     if app.wanted:
         problems = _ended(situation)
+    elif situation.stopped_for:
+        text = f"It is down until the {situation.stopped_for} of its data has ended."
+        problems = [Problem(text, next=["utopia status -w    watch it"])]
     harmful: failing_hosts.Failing = {}
     image = [_LOST_IMAGE] if situation.lost_image else []
     if len(serving) < app.wanted or situation.failure:
@@ -141,7 +145,7 @@ def _undone(situation: Situation, release: Release) -> Problem:
 def _title(situation: Situation, serving: int) -> str:
     app = situation.app
     if not app.wanted:
-        return "stopped (0 instances are wanted)"
+        return f"stopped for a {situation.stopped_for}" if situation.stopped_for else "stopped (0 instances are wanted)"
     if situation.failure:
         return situation.failure
     is_harmed = situation.failing or _killed(situation)
@@ -291,6 +295,11 @@ def _ended(situation: Situation) -> list[Problem]:
         text = f"{what}: {fault}. The cause is the platform, not a release."
         steps = [f"if it happens again, ask an operator about {failure.host}"]
         steps += _back(situation) if situation.failure else []  # a failed release still needs its rollback
+        return [Problem(text, facts=facts, lines=_observed(situation, cause.lines), next=steps)]
+    has_worked = situation.release and situation.release.result == LIVE and not situation.failure
+    if has_worked and failure.end.reason is Reason.PULL and failure.end.pull is None:  # the registry gave no reason
+        text = f"{what}: {cause.cause}. The cause is the registry or the host, not a release."
+        steps = [f"ask an operator whether {failure.host} reaches the registry; other hosts are tried first"]
         return [Problem(text, facts=facts, lines=_observed(situation, cause.lines), next=steps)]
     steps = [cause.advice] if cause.advice else []
     if failure.end.is_launched:  # otherwise there are no lines

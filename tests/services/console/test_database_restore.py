@@ -298,7 +298,7 @@ def test_postgres_returns_to_a_second(lab, utopia, app):
 
     with dead(lab, home := live.host):
         why = partial(lab.client().ask, "GET", f"/v1/apps/{app}/why")
-        eventually(lambda: f"restore {app} --at latest --to HOST" in str(why()), 30, why)
+        eventually(lambda: f"restore {app} --at latest --to " in str(why()), 30, why)
         advice = re.search(r"add (--to \S+)", live.restore("--yes", Exit.UNREACHABLE))[1]
         assert f"the state of {times.text(now + 900)}" in live.restore(f"{advice} --yes")
         assert (live.host != home, target(live)) == (True, None)

@@ -20,6 +20,7 @@ from simulation.cluster.web import OneAnswer
 from simulation.runtime.loop import Process
 
 EXITED = "Container exited with status 1"
+NO_REGISTRY = "Failed to launch container: Failed to run 'docker pull': exited with status 1; stderr='no route to host'"
 NEVER_HEALTHY = ("missing", "crash", "sick")
 
 
@@ -54,6 +55,7 @@ class Mesos(MesosSimulator):
         self.containers, self.observers, self.process = {}, [], Process("mesos")
         self.repeats_until = 0.0
         self.on_lost_agent = []
+        self.cannot_pull = lambda _container: False  # as if the registry were away, and its host lacked the image
         self.checks_fail = lambda _container: False  # although it serves other requests
         self._story, self._sockets, self._disks = story, sockets, disks
         self._crashed = set()
@@ -89,6 +91,8 @@ class Mesos(MesosSimulator):
             return
         if container.manner == "missing":
             self.update(task, "TASK_FAILED", message=MISSING_IMAGE)
+        elif self.cannot_pull(container):
+            self.update(task, "TASK_FAILED", message=NO_REGISTRY)
         elif container.has_data and disk.holder(container.app):
             self.update(task, "TASK_FAILED", message="The data folder is being moved to another host")
         elif container.has_data and container.app in disk.left:

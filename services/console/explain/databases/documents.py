@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Collection, Sequence
 
-from services.console.explain import last_known, situation
+from services.console.explain import last_known, lost_host, situation
 from services.console.explain.databases import advice, health
 from services.console.explain.databases.health import DOWN, HEALTHY, LOST, UNHEALTHY, UNKNOWN, Health
 from services.console.platform.context import Console
@@ -69,10 +69,12 @@ def _in_row(row: Json, found: Health | None) -> Json:
 
 
 async def reminders(console: Console, name: str) -> list[str]:
-    """Return the warnings of `status`. Raise AwayError."""
+    """Return the warnings of `status` about data: its own, and that of its databases. Raise AwayError."""
     own, used = await around(console, name)
     doubts = [f"{each.text} Next: {each.next[0]}" for each in advice.doubts(own)] if own else []
     losses = [each.loss for each in (own, *used) if each and each.loss]
+    if own is None and (app := await situation.observed(console, name)).wanted:
+        losses += filter(None, [await lost_host.problem(console, app)])
     return [*doubts, *(f"{each.text} Next: {'. Or: '.join(map(_in_line, each.next))}" for each in losses)]
 
 

@@ -101,7 +101,7 @@ async def _of_one(
         return Health(app, own, lost.host, report, UNHEALTHY, LOST, lost.short, loss)
     host = next((each.host for each in app.instances), drains.pinned_to(app.definition))
     if loss:
-        return Health(app, own, host, report, UNHEALTHY, DOWN, f"its host {host} does not answer", loss)
+        return Health(app, own, host, report, UNHEALTHY, DOWN, lost_host.short(host), loss)
     return Health(app, own, host, report, *_verdict(app, report))
 
 

@@ -6,6 +6,8 @@ import math
 from dataclasses import replace
 
 from services.console.phrases import exact_duration
+from services.console.platform.marathon import App
+from services.console.platform.task_messages import Reason
 from services.console.records import documents, progress
 from services.console.releases import ends
 from services.console.rollout import questions
@@ -15,6 +17,7 @@ from services.console.rollout.snapshot import Part
 from utopia_lib.model.definition.labels import ALONE, DATABASE
 
 BACK_SECONDS = 120.0  # that a rollback may take at least without progress
+PULL_SECONDS = 30.0  # without progress while pulls fail. By then, the scheduler has tried the other hosts
 
 
 def wait(turn: Turn, part: Part, what: str) -> None:
@@ -37,11 +40,23 @@ def wait(turn: Turn, part: Part, what: str) -> None:
             app, before, version=app.version, seconds=seconds, patience=math.inf, replaces=True
         ).progress
     turn.remember(progress=progress.document(now))
-    if now.waited < patience:
-        return
-    allowed = patience + turn.get(questions.StopSeconds())
-    if progress.overdue(app, now, allowed, parts.settings(turn, app) if app else None):
-        failure = journal.failure or {"cause": "", "advice": ""}
+    if app and (host := _cannot_pull(app, now)):
+        reason = f"{what} needs an image that {host} cannot pull; the platform keeps trying"
+    elif now.waited >= patience and progress.overdue(
+        app, now, patience + turn.get(questions.StopSeconds()), parts.settings(turn, app) if app else None
+    ):
         reason = f"{what} makes no progress for {exact_duration(patience)} (`update.patience`)"
-        end = ends.not_rolled_back(turn.job, failure["cause"], failure["advice"], reason)
-        ending.end(turn, documents.FAILED, end, left)
+    else:
+        return
+    failure = journal.failure or {"cause": "", "advice": ""}
+    ending.end(
+        turn, documents.FAILED, ends.not_rolled_back(turn.job, failure["cause"], failure["advice"], reason), left
+    )
+
+
+def _cannot_pull(app: App, now: progress.Progress) -> str:
+    """Return the host of the last failed pull, if only that keeps the instances from starting."""
+    failure = app.failure
+    if now.waited < PULL_SECONDS or len(now.exits) < progress.MOST_EXITS or now.starting:
+        return ""
+    return failure.host if failure and failure.end.reason is Reason.PULL else ""

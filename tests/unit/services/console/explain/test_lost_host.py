@@ -7,6 +7,7 @@ import pytest
 from stand_ins import database_console
 from stand_ins.planning_console import APP, Planning
 from stand_ins.shop_console import NOW
+from stand_ins.simulated_agent import SimulatedAgent
 from stand_ins.small_console import serving, token_of
 
 from services.console.data import backups
@@ -65,6 +66,17 @@ def test_other_applications_with_one_host(settings, step):
     console = database_console.with_dead_host(console, APP, "unreachable")
     (problem,) = asyncio.run(reports.explanation(console, APP))["problems"]
     assert step in problem["next"][1]
+
+
+@pytest.mark.parametrize(("memories", "host"), [((100, 4096, 1024), "agent-3"), ((100, 100, 100), "HOST")])
+def test_the_restore_names_a_host_with_room(monkeypatch, memories, host):
+    archived(monkeypatch)
+    console = database_console.with_dead_host(database_console.console(DB, backup=BACKUP), DB.id, "unreachable")
+    agents = [SimulatedAgent(f"agent-{number}", mem=memory) for number, memory in enumerate(memories, 2)]
+    console.mesos.documents["/master/slaves"] = {"slaves": [each.state_document() for each in agents]}
+    for path, text in zip(PATHS, answers(console, *PATHS), strict=True):
+        assert RESTORE.replace("HOST", host) in text, path
+    assert "its host agent-1 does not answer" in answers(console, "apps")[0]
 
 
 def test_a_replacement_is_no_second_instance():
