@@ -1,15 +1,16 @@
-"""Use the backup service of an environment: run `utopia-backup` on the admin node, over SSH."""
+"""Use the backup service of an environment: run `utopia-backup` on its node, over SSH."""
 
 from __future__ import annotations
 
 import json
 import re
 import shlex
+import time
 from collections.abc import Callable
 from typing import Any, Protocol
 
 from bootstrap.base import paths
-from bootstrap.base.errors import BackupError, BusyError, OperatorError, UsageError
+from bootstrap.base.errors import BackupError, BusyError, OperatorError, UnreachableError, UsageError
 from bootstrap.ssh.hosts import Hosts
 from bootstrap.state import found_damage
 from bootstrap.state.secrets import Secrets
@@ -24,8 +25,14 @@ _PROGRAM = "/opt/utopia/services/current/bin/utopia-backup"
 _CONFIG = f"{backup.CONFIG}/config.json"
 _SECONDS = 7 * 86400  # the size of the data decides; the service has its own limits for what hangs
 _NOT_INSTALLED = 69
+_TAKEOVER_SECONDS, _PAUSE_SECONDS = 90.0, 3.0
+_WRITING, _READING = ("take", "repair", "remove"), ("list", "verify", "state")  # all others need the admin node
 _PROGRESS = re.compile(r'\{"progress": "([^"\\]|\\.)*"\}')
 _KINDS: dict[str, type[OperatorError]] = {errors.BusyError.kind: BusyError, errors.NoSuchBackupError.kind: UsageError}
+
+
+class _NotSetUpError(BackupError):
+    """The node has no service, as on a new machine."""
 
 
 class Context(Protocol):
@@ -44,18 +51,46 @@ def call(context: Context, *words: str, progress: Callable[[str], None] = lambda
     """Run a command of the service, and return its result. Raise BackupError, BusyError, UsageError, UnreachableError.
 
     The command continues if the connection ends: `tee` keeps reading its output.
+    Of two services, the first that answers reads, and the elected one writes.
     """
+    others = _others(context.cluster) if words[0] in (*_WRITING, *_READING) else []
+    nodes, deadline = [_admin(context.cluster), *others], 0.0
+    while True:
+        refusal: OperatorError | None = None
+        for node in tuple(nodes):
+            try:
+                return _with_findings(context, node, words, progress)
+            except (UnreachableError, _NotSetUpError):
+                if len(nodes) == 1:
+                    raise
+                nodes.remove(node)
+                progress(f"the backup service of {node} is away; using that of {nodes[0]}")
+            except BackupError as error:
+                if not isinstance(error.__cause__, errors.StandbyError):
+                    raise
+                refusal = error
+        if not deadline:
+            deadline = time.monotonic() + _TAKEOVER_SECONDS
+            progress("waiting until a backup service is elected")
+        if refusal and time.monotonic() > deadline:
+            raise refusal
+        time.sleep(_PAUSE_SECONDS)
+
+
+def _with_findings(
+    context: Context, node: str, words: tuple[str, ...], progress: Callable[[str], None]
+) -> dict[str, Any]:
     if found := found_damage.waiting(context.cluster):
         try:
-            _call(context, ("note-damage", "--", found), progress)
+            _call(context, node, ("note-damage", "--", found), progress)
             found_damage.forget(context.cluster)
         except BackupError:  # an older service; the finding waits for its upgrade
             progress(f"the backup service cannot record this yet: {found}")
-    return _call(context, words, progress)
+    return _call(context, node, words, progress)
 
 
-def _call(context: Context, words: tuple[str, ...], progress: Callable[[str], None]) -> dict[str, Any]:
-    admin, ending = _admin(context.cluster), list[str]()
+def _call(context: Context, node: str, words: tuple[str, ...], progress: Callable[[str], None]) -> dict[str, Any]:
+    ending = list[str]()
 
     def hear(line: str) -> None:
         if _PROGRESS.fullmatch(line):
@@ -65,16 +100,18 @@ def _call(context: Context, words: tuple[str, ...], progress: Callable[[str], No
 
     installed = f"[ -e {_CONFIG} ] || exit {_NOT_INSTALLED}"
     script = f"{installed}; {command(*words)} 2>&1 | tee --output-error=warn-nopipe /dev/null"
-    ran = context.hosts.run(admin, script, sudo=True, stdin="", timeout=_SECONDS, on_line=hear)
+    ran = context.hosts.run(node, script, sudo=True, stdin="", timeout=_SECONDS, on_line=hear)
     if ran.status == _NOT_INSTALLED:
-        raise BackupError("the backup service is not set up yet", where=f"node {admin}", next_step="bootstrap cluster")
+        raise _NotSetUpError(
+            "the backup service is not set up yet", where=f"node {node}", next_step="bootstrap cluster"
+        )
     if any(f"invalid choice: '{words[0]}'" in line for line in ending):
         what = f"the backup service is too old for `{words[0]}`"
-        raise BackupError(what, where=f"node {admin}", next_step="bootstrap upgrade")
+        raise BackupError(what, where=f"node {node}", next_step="bootstrap upgrade")
     try:
         return lines.read([*ending, *ran.err.splitlines()], progress)
     except errors.BackupError as error:
-        raise translated(error, f"node {admin}") from error
+        raise translated(error, f"node {node}") from error
 
 
 def command(*words: str) -> str:
@@ -90,7 +127,7 @@ def translated(error: errors.BackupError, where: str) -> OperatorError:
 
 
 def hold(context: Context) -> None:
-    """Let the service take no backup and remove none. It need not be installed yet."""
+    """Let the services take no backup and remove none. They need not be installed yet."""
     _change(context, f"umask 077; mkdir -p {backup.FOLDER} && touch {HOLD} && sync {backup.FOLDER}")
 
 
@@ -111,8 +148,19 @@ def access(cluster: Cluster) -> Access:
 
 
 def _change(context: Context, script: str) -> None:
-    ran = context.hosts.run(_admin(context.cluster), script, sudo=True, stdin="")
-    ran.require(BackupError, f"cannot change {HOLD}", where=f"node {ran.name}", lines=3)
+    others = _others(context.cluster)
+    for node in (_admin(context.cluster), *others):
+        try:
+            ran = context.hosts.run(node, script, sudo=True, stdin="")
+        except UnreachableError:
+            if node in others:  # when it returns, it follows the admin node's hold, and leaves the election to it
+                continue
+            raise
+        ran.require(BackupError, f"cannot change {HOLD}", where=f"node {ran.name}", lines=3)
+
+
+def _others(cluster: Cluster) -> list[str]:
+    return [node.name for node in backup.nodes(cluster)[1:]]
 
 
 def _admin(cluster: Cluster) -> str:

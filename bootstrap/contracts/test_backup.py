@@ -52,7 +52,7 @@ def test_destination(node: Node, hosts: Callable[[str], Host]) -> None:
 def test_agents(node: Node, cluster: Cluster, made: Plan, hosts: Callable[[str], Host]) -> None:
     """An agent has no secret of the destination, and cannot connect to the service"""
     own, port = {*backup.given(cluster).values(), backup.LOGIN["secret"]}, cluster.port(backup.ROLE, "https")
-    agents = [each for each in cluster.with_role(_AGENT) if each.name != node.name]
+    agents = [each for each in cluster.with_role(_AGENT) if backup.ROLE not in each.roles]
     wrong = [f"{each.name} gets {name}" for each in agents for name in own & set(made.secrets[each.name])]
     closed = node.name in firewall.filtered(cluster) and port not in firewall.opened_ports(cluster)
     connect = shlex.quote(f"exec 3<>/dev/tcp/{node.address}/{port} && echo connected")

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Mapping
+from functools import partial
 from typing import Any
 
 from bootstrap.base import paths
 from bootstrap.health import marathon
 from bootstrap.health.model import Health, View
-from bootstrap.health.net import UnansweredError, get
+from bootstrap.health.net import UnansweredError, gather, get
 from bootstrap.state import found_damage
-from bootstrap.topology import component_settings
-from bootstrap.topology.backup import COMPONENT, LOGIN, OWN_MACHINES, ROLE, copy_on, is_own
+from bootstrap.topology import component_settings, registry
+from bootstrap.topology.backup import COMPONENT, LOGIN, OWN_MACHINES, ROLE, copy_on, is_own, nodes
+from bootstrap.topology.model import Node
 from utopia_lib.base import durations
 from utopia_lib.model.definition.labels import PREVIEW
 from utopia_lib.model.names import data_folder, some
@@ -21,24 +23,64 @@ SECRET = LOGIN["secret"]
 _OF_A_TEAM = "data "  # the start of a gap that names one application
 _NAMED = 3
 _NAME_ONE = f"set {COMPONENT}.destination ({paths.doc('operate/backup.md#name-a-destination')})"
+_HELD = "a restore is unfinished, so no backup is taken: run its command again"
 _AT_WORK = {"waiting": "a base is being taken"}
 
 
 def check(view: View) -> list[Health]:
-    """Return the row of the service, then its warnings."""
-    node = view.cluster.with_role(ROLE)[0]
+    """Return the row of each service, then the warnings."""
+    every = nodes(view.cluster)
     if SECRET not in view.logins:
-        return [Health(ROLE, node.name, "failed", f"{COMPONENT} is not set up yet", view.converge)]
+        return [Health(ROLE, node.name, "failed", f"{COMPONENT} is not set up yet", view.converge) for node in every]
+    rows, answers = [], {}
+    for name, answer in gather({node.name: partial(_answer, view, node) for node in every}, 3 * view.seconds).items():
+        if isinstance(answer, Mapping):
+            answers[name] = answer
+        else:
+            text = f"{COMPONENT} {answer or 'does not answer in time'}"
+            rows.append(Health(ROLE, name, "failed", text, view.journal(name, COMPONENT)))
+    # A service that does not answer may still write.
+    is_vacant = not rows and not any(each.get("writes", True) or each["next"] for each in answers.values())
+    for name, status in answers.items():
+        if status.get("writes", True):
+            rows += [*judged(view, name, status, time.time()), *_only_copies(view, name)]
+        else:
+            rows.append(_of_standby(view, name, status, is_missed=is_vacant and name == every[0].name))
+    return [*rows, *_without_second(view, every)]
+
+
+def _answer(view: View, node: Node) -> Mapping[str, Any] | str:
     try:
-        rows = judged(view, node.name, ask(view), time.time())
+        return ask(view, node)
     except UnansweredError as error:
-        return [Health(ROLE, node.name, "failed", f"{COMPONENT} {error}", view.journal(node.name, COMPONENT))]
-    return [*rows, *_only_copies(view, node.name)]
+        return str(error)
 
 
-def ask(view: View) -> Mapping[str, Any]:
-    """Return the service's status. Raise UnansweredError."""
-    where = str(view.cluster.with_role(ROLE)[0].address), view.cluster.port(ROLE, "https")
+def _of_standby(view: View, node: str, status: Mapping[str, Any], *, is_missed: bool) -> Health:
+    if status["hold"]:
+        return Health(ROLE, node, "degraded", _HELD, view.command("restore --help"))
+    if not status["ready"]:
+        text = "it cannot take over, because it has no copy of the admin node's files"
+        return Health(ROLE, node, "degraded", text, view.journal(node, COMPONENT))
+    if is_missed:
+        text = "backups and the archive wait: ZooKeeper has elected neither service"
+        return Health(ROLE, node, "degraded", text, view.journal(node, COMPONENT))
+    return Health(ROLE, node, "ok", "elected; it writes within a minute" if status["next"] else "stands by")
+
+
+def _without_second(view: View, every: list[Node]) -> list[Health]:
+    """Return a warning if the destination keeps an environment with two registries from having two services."""
+    if len(every) > 1 or len(view.cluster.with_role(registry.ROLE)) <= 1:
+        return []
+    text = (
+        f"backups and the archive stop with {every[0].name}: a folder of one host cannot fail over, but S3 or SFTP can"
+    )
+    return [Health(ROLE, every[0].name, "firing", text, _NAME_ONE, severity="warning")]
+
+
+def ask(view: View, node: Node | None = None) -> Mapping[str, Any]:
+    """Return the status of a service, by default the admin node's. Raise UnansweredError."""
+    where = str((node or nodes(view.cluster)[0]).address), view.cluster.port(ROLE, "https")
     answer = get(*where, "/v1/status", login=view.logins[SECRET], ca=view.ca, seconds=view.seconds)
     if answer.status != 200:
         raise UnansweredError(f"answers {answer.status} to /v1/status")
@@ -89,7 +131,7 @@ def _of_archives(view: View, node: str, archives: Mapping[str, Any]) -> Iterator
 def _problems(view: View, status: Mapping[str, Any], summary: str) -> Iterator[tuple[str, str]]:
     take = view.command("backup")
     if status["hold"]:
-        yield "a restore is unfinished, so no backup is taken: run its command again", view.command("restore --help")
+        yield _HELD, view.command("restore --help")
         return
     if damage := status.get("damage") or found_damage.waiting(view.cluster):
         take = view.command("backup --repair")

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Collection, Iterable
 from dataclasses import replace
 from typing import Any
 
 from bootstrap.topology import component_settings, logins, registry, sites, trees
-from bootstrap.topology.model import CA_FILE, Cluster, Node, Role
+from bootstrap.topology.model import ADMIN_ROLE, CA_FILE, Cluster, Node, Role
 from bootstrap.topology.own_roles import data as own_data
 from utopia_lib.backups import destination as destinations
 from utopia_lib.backups.destination import S3_OPTIONS
+from utopia_lib.backups.errors import InvalidError
 from utopia_lib.model.names import data_folder
 
 ROLE, COMPONENT = "backup", "utopia-backup"
@@ -22,6 +25,7 @@ CONFIG = "/etc/utopia-backup"
 OWN_FOLDER = "/var/lib/utopia-own-backups"  # also on the agent with the second copy
 OWN_MACHINES = "own-machines"  # the value of `destination` that declines any other
 _AGENT, _INDEX = "mesos-agent", "elasticsearch"
+LOOPBACK = re.compile(r"localhost|127\.[0-9.]+|::1")
 _KEYS = {"folder": {}, "s3": {"s3_file": S3_KEYS}, "sftp": {"ssh_key_file": SSH_KEY}}
 
 
@@ -34,6 +38,27 @@ def named(settings: Any) -> Any:
 def destination(settings: Any) -> Any:
     """Return where the admin node stores the backups."""
     return named(settings) or OWN_FOLDER
+
+
+def is_shared(settings: Any) -> bool:
+    """Return whether the destination is the same place for each node. The settings may be invalid."""
+    try:
+        place = destinations.parse(str(destination(settings)))
+    except InvalidError:
+        return False
+    return place.kind != "folder" and not LOOPBACK.fullmatch(place.host.lower().rstrip("."))
+
+
+def second(settings: Any, roles_of: Iterable[tuple[str, Collection[str]]]) -> str:
+    """Return the node that gets a second service, or "". `roles_of`: the name and the roles of each node."""
+    registries = [(name, roles) for name, roles in roles_of if registry.ROLE in roles]
+    others = (name for name, roles in registries if ADMIN_ROLE not in roles)
+    return next(others, "") if len(registries) > 1 and is_shared(settings) else ""
+
+
+def nodes(cluster: Cluster) -> list[Node]:
+    """Return the nodes with the role. The admin node is the first."""
+    return sorted(cluster.with_role(ROLE), key=lambda node: ADMIN_ROLE not in node.roles)
 
 
 def is_own(cluster: Cluster) -> bool:
@@ -70,13 +95,15 @@ def s3_options(cluster: Cluster) -> dict[str, str]:
     return {key: own[key] for key in S3_OPTIONS if own[key]}
 
 
-def of(cluster: Cluster) -> dict[str, Any]:
-    """Return the pillar data of the node with the role. `config`: the service's file, without its lineage."""
+def of(cluster: Cluster, node: Node) -> dict[str, Any]:
+    """Return the pillar data of a node with the role. `config`: the service's file, without its lineage."""
     own, port = component_settings.of(cluster, COMPONENT), cluster.port(ROLE, "https")
+    peer = next((each for each in nodes(cluster) if each.name != node.name), None)
+    is_second = node.name != nodes(cluster)[0].name
     config = {
         "environment": cluster.env,
         "destination": destination(cluster.settings),
-        "own_folder": OWN_FOLDER,
+        "own_folder": "" if is_second else OWN_FOLDER,  # as an agent, it may have the second copy there
         "copy_on": copy_on(cluster) if is_own(cluster) else "",
         **_log_index_disk(cluster),
         **{key: own[key] for key in ("every", "keep", "host_key")},
@@ -84,16 +111,17 @@ def of(cluster: Cluster) -> dict[str, Any]:
         **({"read_back": True} if own["read_back"] else {}),
         **{key: f"{CONFIG}/{secret}" for key, secret in given(cluster).items()},
         **({"s3_ca_file": f"{CONFIG}/s3-ca.crt"} if own["ca"] else {}),
-        "bind": f"{cluster.with_role(ROLE)[0].address}:{port}",
+        "bind": f"{node.address}:{port}",
+        **({"peer": f"{peer.address}:{port}", "is_second": is_second} if peer else {}),
         "certificate": f"{CONFIG}/node.crt",
         "key": f"{CONFIG}/node.key",
         "ca": CA_FILE,
         "login_file": f"{CONFIG}/api-login",
         "consoles": _addresses(cluster, "console"),
         "edges": _addresses(cluster, sites.INGRESS),
-        **_sources(cluster),
+        **_sources(cluster, node),
         **({"roles": saved} if (saved := own_data.of_backup(cluster)) else {}),
-        **({"local_folders": _data_on(cluster, cluster.with_role(ROLE)[0])} if folder(cluster) else {}),
+        **({"local_folders": _data_on(cluster, node)} if folder(cluster) else {}),
     }
     return {
         "port": port,
@@ -138,7 +166,7 @@ def _logins(cluster: Cluster) -> dict[str, dict[str, str]]:
     return found
 
 
-def _sources(cluster: Cluster) -> dict[str, Any]:
+def _sources(cluster: Cluster, node: Node) -> dict[str, Any]:
     """Return the sections for these services."""
     files = {name: {"login_file": f"{CONFIG}/{name}-login"} for name in _logins(cluster)}
     found: dict[str, Any] = {}
@@ -146,8 +174,9 @@ def _sources(cluster: Cluster) -> dict[str, Any]:
         servers = [f"{address}:{cluster.port(trees.ROLE, 'secure')}" for address in _addresses(cluster, trees.ROLE)]
         found["zookeeper"] = {"servers": servers, "trees": list(trees.of(cluster)), "ca_file": CA_FILE}
     if "registry" in files:
-        url = _urls(cluster, registry.ROLE, "https")[0]
+        url, *others = sorted(_urls(cluster, registry.ROLE, "https"), key=lambda each: f"/{node.address}:" not in each)
         found["registry"] = {"url": url, "name": registry.of(cluster)["pull"], "ca_file": CA_FILE}
+        found["registry"] |= {"others": others} if others else {}
     if "scheduler" in files:
         scheme = cluster.scheme(logins.MARATHON, "http")
         urls = _urls(cluster, logins.MARATHON, "http", scheme)

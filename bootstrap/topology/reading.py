@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from ipaddress import AddressValueError, IPv4Address, IPv4Network
 from typing import Any
 
 from bootstrap.base.events import amount
-from bootstrap.topology import component_settings, ranges, salt_port, wireguard
+from bootstrap.topology import backup, component_settings, ranges, salt_port, wireguard
 from bootstrap.topology.addresses import is_name, resolve
 from bootstrap.topology.draft import Draft, Entry
 from bootstrap.topology.fields import Fields
@@ -58,6 +58,8 @@ def read(
         is_default = production and role.added.get("or") == "production"
         if is_default or (role.added and component_settings.at(settings, role.added["by"])):
             entries = tuple(_with_role(entry, role) for entry in entries)
+    if second := backup.second(settings, ((name, entry.roles) for entry in entries for name in entry.names)):
+        entries = tuple(part for entry in entries for part in _with_backup(entry, second))
     return Draft(
         env=env,
         file=file,
@@ -81,6 +83,17 @@ def read(
 
 def _with_role(entry: Entry, role: Role) -> Entry:
     return replace(entry, roles=(*entry.roles, role.name)) if role.added["to"] in (BASE_ROLE, *entry.roles) else entry
+
+
+def _with_backup(entry: Entry, name: str) -> Iterator[Entry]:
+    """Yield the entry, with the role backup for this node. That divides a range, whose first node it is."""
+    if entry.names[0] != name:
+        yield entry
+        return
+    for part, more in ((slice(1), (backup.ROLE,)), (slice(1, None), ())):
+        if names := entry.names[part]:
+            addresses, hosts = entry.addresses[part], entry.host_names[part]
+            yield replace(entry, names=names, addresses=addresses, host_names=hosts, roles=(*entry.roles, *more))
 
 
 def _driver(top: Fields) -> tuple[str | None, Mapping[str, Any]]:

@@ -22,7 +22,7 @@ give utopia-backup the login {{ file }}:
     - name: /etc/utopia-backup/{{ file }}-login
     - source: salt://utopia-services/files/login
     - template: jinja
-    - context: {{ dict(login, both=file == 'api') | json }}
+    - context: {{ dict(login, both=file == 'api' or (file == 'zookeeper' and 'peer' in pillar.backup.config)) | json }}
     - mode: '0600'
     - show_changes: False
 {%- endfor %}

@@ -17,6 +17,7 @@ import json
 import logging
 import threading
 import time
+from collections.abc import Callable, Collection
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
@@ -52,9 +53,9 @@ class _Removed:
     removals: tuple[Removal, ...]
 
 
-def add(application: web.Application, settings: Settings, archiver: Archiver | None = None) -> None:
-    """Add the routes."""
-    api = _Api(settings, archiver or Archiver(settings))
+def add(application: web.Application, settings: Settings, archiver: Callable[[], Archiver]) -> None:
+    """Add the routes. `archiver` returns the present one."""
+    api = _Api(settings, archiver)
     application.router.add_get(_ARCHIVE, api.archive)
     application.router.add_get(_ARCHIVE + "/{when:newest|-?[0-9]{1,12}}", api.state)
     application.router.add_get(_BACKUPS, api.listed)
@@ -63,8 +64,15 @@ def add(application: web.Application, settings: Settings, archiver: Archiver | N
     application.router.add_post("/v1/removals", api.removed)
 
 
+def is_from(request: web.Request, addresses: Collection[str]) -> bool:
+    """Return whether the client has shown the certificate of one of these nodes."""
+    certificate = request.transport.get_extra_info("peercert") if request.transport else None
+    names = (certificate or {}).get("subjectAltName", ())
+    return any(("IP Address", address) in names for address in addresses)
+
+
 class _Api:
-    def __init__(self, settings: Settings, archiver: Archiver) -> None:
+    def __init__(self, settings: Settings, archiver: Callable[[], Archiver]) -> None:
         self._settings, self._archiver = settings, archiver
         self._states = ThreadPoolExecutor(LISTS_AT_ONCE)
         self._lists = ThreadPoolExecutor(LISTS_AT_ONCE)
@@ -81,14 +89,21 @@ class _Api:
 
     async def archive(self, request: web.Request) -> web.Response:
         app = self._app(request)
-        return web.json_response(await asyncio.to_thread(summaries.one, self._settings, app, time.time()))
+        found = await asyncio.to_thread(summaries.one, self._settings, app, time.time())
+        if found["saved"] is None:  # a new node or a standby has no summary, so only the destination can confirm that
+            try:
+                saved = await asyncio.wrap_future(self._lists.submit(self._archiver().saved, app))
+            except (BackupError, OSError) as error:
+                raise _refusal(web.HTTPServiceUnavailable, str(error)) from error
+            found = await asyncio.to_thread(summaries.one, self._settings, app, time.time(), **saved)
+        return web.json_response(found)
 
     async def state(self, request: web.Request) -> web.Response:
         app, when = self._app(request), request.match_info["when"]
         second = None if when == "newest" else int(when)
 
         def choose() -> Json:
-            self._archiver.hurry(app, second)
+            self._archiver().hurry(app, second)
             return restoring.choose(self._settings, app, second)
 
         try:
@@ -178,9 +193,7 @@ class _Api:
         return lines
 
     def _admit(self, request: web.Request) -> None:
-        certificate = request.transport.get_extra_info("peercert") if request.transport else None
-        names = (certificate or {}).get("subjectAltName", ())
-        if not any(("IP Address", address) in names for address in self._settings.consoles):
+        if not is_from(request, self._settings.consoles):
             raise _refusal(web.HTTPForbidden, "this needs the certificate of a console")
 
     def _app(self, request: web.Request) -> str:

@@ -82,6 +82,12 @@ def merge(settings: Settings, catalogue: Catalogue, oldest: float) -> None:
         catalogue.restic.forget(snapshots)
 
 
+def note_absence(settings: Settings) -> None:
+    """Record that the copy may lack what another service has stored until now."""
+    with store.lock(settings, LOCK):
+        _write_copy(settings, {*_copy(settings), Removal(LOST, time.time())})
+
+
 def give_up(settings: Settings, catalogue: Catalogue, lost: Collection[str]) -> None:
     """Store that the records in these snapshots are lost, before a repair sets them aside."""
     for snapshot, until in _snapshots(catalogue, {settings.lineage}).items():

@@ -168,9 +168,7 @@ def _keep(
         catalogue.restic.forget(list(archive.expired(needed)))
     store.note_change(settings)
     listed = {each.snapshot for each in catalogue.snapshots} - {each.snapshot for each in others}
-    for copy in (store.records(settings) / "manifests").iterdir():
-        if copy.name not in listed:
-            copy.unlink(missing_ok=True)
+    store.keep_manifests(settings, listed)
     if (
         prune and oldest and record.MAIN not in store.damage(settings).found
     ):  # `remove` must work beside damaged records

@@ -24,7 +24,7 @@ _LONGEST_LINE = 1 << 28  # a manifest
 async def keep(settings: Settings, config: str) -> None:
     """Work until cancelled. `config`: the file of the settings."""
     pause = min(_LOOK_SECONDS, (interval(settings.every) or float("inf")) / 4)
-    is_known = status.current(settings, time.time())["newest"] is not None
+    is_known = status.current(settings, time.time())["newest"] is not None and not settings.peer
     while True:
         if not is_known:
             is_known = await _run(config, "status", "--refresh")

@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import asyncio
+import hmac
 import ssl
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from aiohttp import web
 from prometheus_client import CollectorRegistry, Gauge, generate_latest
 
-from services.backup import console_api, same_disk, schedule, status
+from services.backup import console_api, handover, lease, pair, same_disk, schedule, status
 from services.backup.archive.archiver import Archiver
 from services.backup.own import second_copy
 from services.backup.settings import Settings
+from utopia_lib.backups.errors import BackupError
 from utopia_lib.service import daemon, http_server, logins
 from utopia_lib.service.settings import SettingsError, address
 
@@ -35,7 +37,7 @@ def check(settings: Settings, config: str) -> tuple[ssl.SSLContext, logins.Login
         tls.load_verify_locations(settings.ca)
     except OSError as error:
         raise SettingsError("TLS", [f"{settings.ca} cannot be used: {error}"]) from error
-    tls.verify_mode = ssl.CERT_OPTIONAL  # only consoles show a certificate
+    tls.verify_mode = ssl.CERT_OPTIONAL  # only consoles and the other service show a certificate
     return tls, logins.load(settings.login_file, "login_file")
 
 
@@ -43,14 +45,24 @@ async def serve(settings: Settings, config: str) -> None:
     """Serve until SIGTERM or SIGINT. Raise SettingsError or OSError."""
     tls, readers = check(settings, config)
     archiver = Archiver(settings)
-    async with http_server.listening(application(settings, readers, archiver), *address(settings.bind), tls=tls):
-        with archiver.running(), second_copy.running(settings):
-            await daemon.until_signal(schedule.keep(settings, config))
+
+    async def work() -> None:
+        nonlocal archiver
+        archiver = Archiver(settings)  # another writer may have outdated all that the former one knew
+        with archiver.running():
+            await schedule.keep(settings, config)
+
+    routes = application(settings, readers, lambda: archiver)
+    async with http_server.listening(routes, *address(settings.bind), tls=tls):
+        with second_copy.running(settings):
+            await daemon.until_signal(pair.keep(settings, work))
 
 
-def application(settings: Settings, readers: Mapping[str, str], archiver: Archiver | None = None) -> web.Application:
+def application(
+    settings: Settings, readers: Mapping[str, str], archiver: Callable[[], Archiver] | None = None
+) -> web.Application:
     """Return the routes."""
-    disks = same_disk.Watch(settings)
+    disks, idle = same_disk.Watch(settings), Archiver(settings)
 
     async def current(request: web.Request) -> dict[str, Any]:
         if not logins.allowed(request.headers.get("Authorization", ""), readers):
@@ -58,7 +70,17 @@ def application(settings: Settings, readers: Mapping[str, str], archiver: Archiv
         return await asyncio.to_thread(status.current, settings, time.time())
 
     async def health(_request: web.Request) -> web.Response:
-        return web.json_response({"serving": True})
+        return web.json_response({"serving": True, "writes": bool(lease.term(settings))})
+
+    async def hand_over(request: web.Request) -> web.Response:
+        try:
+            shown = request.headers.get("Authorization", "").encode(errors="replace")
+            is_peer = settings.peer and console_api.is_from(request, [address(settings.peer)[0]])
+            if not (is_peer and hmac.compare_digest(shown, handover.proof(settings).encode())):
+                raise web.HTTPForbidden(text="this needs the other backup service, with the same destination")
+            return web.json_response(await asyncio.to_thread(handover.offer, settings, request.query.get("files", "")))
+        except (BackupError, OSError) as error:
+            raise web.HTTPServiceUnavailable(text=str(error)) from error
 
     async def as_json(request: web.Request) -> web.Response:
         return web.json_response({**await current(request), "same_disk": await asyncio.to_thread(disks.folders)})
@@ -68,12 +90,17 @@ def application(settings: Settings, readers: Mapping[str, str], archiver: Archiv
 
     made = web.Application()
     made.add_routes([web.get("/health", health), web.get("/v1/status", as_json), web.get("/metrics", as_metrics)])
-    console_api.add(made, settings, archiver)
+    made.router.add_get(handover.PATH, hand_over)
+    console_api.add(made, settings, archiver or (lambda: idle))
     return made
 
 
 def metrics(now: Mapping[str, Any]) -> str:
-    """Return a status in Prometheus' text format."""
+    """Return a status in Prometheus' text format. A standby knows too little for any other metric than its role."""
+    registry = CollectorRegistry()
+    Gauge("utopia_backup_leader", "1 = this service writes, 0 = it stands by", registry=registry).set(now["writes"])
+    if not now["writes"]:
+        return generate_latest(registry).decode()
     newest = now["newest"] or {}
     gauges = (
         ("taken_seconds", "When the newest backup was begun, 0 = there is none", newest.get("taken", 0)),
@@ -88,7 +115,6 @@ def metrics(now: Mapping[str, Any]) -> str:
         ("retention_failed", "1 = old backups could not be removed", bool(now["retention"])),
         ("every_seconds", "Time between scheduled backups, 0 = never", now["every_seconds"]),
     )
-    registry = CollectorRegistry()
     for name, text, value in gauges:
         Gauge(f"utopia_backup_{name}", text, registry=registry).set(value)
     for name, key, text in _OF_ARCHIVES:

@@ -41,12 +41,13 @@ class ZooKeeper:
 
 @dataclass(frozen=True, slots=True)
 class Registry:
-    """The platform's registry. `name`: the one that agents pull from."""
+    """The platform's registry. `name`: the one that agents pull from. `others`: URLs with the same images."""
 
     url: str
     name: str
     login_file: str
     ca_file: str | None = None
+    others: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,6 +114,8 @@ class Settings:
     log_index_disk: tuple[str, ...] = ()  # folder and low watermark of Elasticsearch, if this node runs it
     own_folder: str = ""  # has the backups until there is another destination
     copy_on: str = ""  # the agent that has a copy of that folder
+    peer: str = ""  # address:port of the other service. Then `zookeeper` elects the writer
+    is_second: bool = False  # the other one is on the admin node
 
     @property
     def is_own(self) -> bool:
@@ -154,6 +157,7 @@ _CHECKS: Mapping[str, Callable[[str], object]] = {
     "bucket_lookup": destination.check_bucket_lookup,
     "every": interval,
     "bind": _bind,
+    "peer": _bind,
 }
 
 

@@ -5,17 +5,18 @@ from __future__ import annotations
 import json
 import logging
 import time
+from collections.abc import Mapping
 from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from services.backup import store
+from services.backup import admin_files, lease, store
 from services.backup.archive import summaries
 from services.backup.damage import record
 from services.backup.damage.rounds import Round
 from services.backup.own import arrival
 from services.backup.settings import Settings, interval
-from utopia_lib.backups.catalogue import Catalogue
+from utopia_lib.backups.catalogue import DRAFT, Catalogue
 from utopia_lib.backups.errors import BackupError
 from utopia_lib.backups.manifest import PLATFORM, Manifest
 from utopia_lib.base import atomic
@@ -25,6 +26,7 @@ PAUSE_SECONDS = 900  # before the first backup, while a new environment is set u
 _LEAST_OLD_SECONDS = 3600
 _LATE_COPY_SECONDS, _BOUND_SECONDS = 180, 86400
 _SECOND_COPY = "second-copy.json"
+_SHARED = {"newest": "taken", "round": "tried"}  # record -> its time
 _KILLED = BackupError("the backup was interrupted", "take a backup again; earlier ones are unchanged")
 
 
@@ -39,22 +41,41 @@ def note_end(settings: Settings, error: BackupError | None) -> None:
     _write(settings, "attempt", {"before": failure, "failure": failure})
 
 
-def note_newest(settings: Settings, backup: Manifest | None) -> None:
+def note_newest(settings: Settings, backup: Manifest | None, *, is_draft: bool = False) -> None:
     """Record the newest backup of the platform."""
     facts = backup.as_json() if backup else {}
     summary = {key: facts[key] for key in ("name", "taken", "seconds", "bytes") if facts}
     if backup:
         summary["missing"] = [str(gap) for gap in backup.missing]
         summary["without_copy"] = [str(gap) for gap in backup.missing if not backup.stand_ins(gap)]
-    _write(settings, "newest", summary)
+    _write(settings, "newest", summary | ({"draft": True} if is_draft else {}))
 
 
 def refresh(settings: Settings, catalogue: Catalogue) -> None:
     """Record the newest backup that the destination has. A restored admin node knows none."""
     entries = catalogue.entries(kind=PLATFORM, lineage=settings.lineage)
-    note_newest(settings, newest := catalogue.manifest(entries[-1]) if entries else None)
+    newest = catalogue.manifest(entries[-1]) if entries else None
+    note_newest(settings, newest, is_draft=bool(entries) and entries[-1].role == DRAFT)
     if newest and (gone := [each.snapshot for each in newest.streams if each.snapshot not in catalogue.tags]):
         record.note(store.records(settings), record.MAIN, f"backup {newest.name} has lost a snapshot", gone)
+
+
+def progress(settings: Settings) -> dict[str, Any]:
+    """Return the records with which the other service continues."""
+    return {name: _read(settings, name) for name in _SHARED}
+
+
+def adopt(settings: Settings, other: Mapping[str, Any]) -> None:
+    """Take those records of the other service that are later than ours."""
+    for name, key in _SHARED.items():
+        if other[name].get(key, 0) > _read(settings, name).get(key, 0):
+            _write(settings, name, other[name])
+
+
+def forget_attempts(settings: Settings) -> None:
+    """Forget our failures. The other service may have succeeded since."""
+    for name in ("attempt", "retention", "merge"):
+        (store.records(settings) / f"{name}.json").unlink(missing_ok=True)
 
 
 def note_retention(settings: Settings, removed: list[str], problem: str) -> None:
@@ -124,8 +145,9 @@ def current(settings: Settings, now: float) -> dict[str, Any]:
         "incomplete": newest and newest["missing"],
         "late": any(each["late"] for each in archives.values()),
     }
-    return {
+    found = {
         "state": next((state for state, applies in states.items() if applies), "ok"),
+        "writes": True,
         "destination": settings.destination,
         "every": settings.every,
         "every_seconds": every or 0,
@@ -141,6 +163,14 @@ def current(settings: Settings, now: float) -> dict[str, Any]:
         "of_own": _of_own(settings, now) if settings.is_own else [],
         "stay": settings.own_folder if arrival.stay(settings) else "",
     }
+    return found if lease.term(settings) else found | _of_standby(settings)
+
+
+def _of_standby(settings: Settings) -> dict[str, Any]:
+    """Return what replaces the judgements that only the writer can make."""
+    neutral = {"old": False, "failure": None, "retention": "", "archives": {}, "unread": ""}
+    is_ready = not settings.is_second or admin_files.exist(settings)
+    return {"state": "standby", "writes": False, "next": lease.is_next(settings), "ready": is_ready, **neutral}
 
 
 def _of_own(settings: Settings, now: float) -> list[str]:
@@ -161,7 +191,7 @@ def is_due(settings: Settings, now: float) -> bool:
     if status["failure"]:
         since, wait = status["failure"]["at"], min(every, PAUSE_SECONDS)
     elif status["newest"]:
-        since, wait = status["newest"]["taken"], every
+        since, wait = status["newest"]["taken"], 0 if status["newest"].get("draft") else every  # its writer is lost
     else:
         since, wait = 0, 0
     is_settled = abs(now - _first_start(settings, now)) >= min(every, PAUSE_SECONDS)

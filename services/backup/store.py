@@ -1,4 +1,4 @@
-"""Open the destination on the admin node, with the locks that keep its users apart.
+"""Open the destination, with the locks that keep its users on this node apart.
 
 Readers and takes share it. Only the removal of snapshots needs it alone: streams that wait for their manifest look like
 leftovers. The locks are flocks, so they end with the last process that has them.
@@ -13,12 +13,12 @@ import logging
 import shutil
 import time
 import uuid
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from services.backup import earlier_boot
+from services.backup import earlier_boot, lease
 from services.backup.damage import copies, files, record, witness
 from services.backup.own import arrival, places
 from services.backup.parts import Say
@@ -47,6 +47,21 @@ def is_held(settings: Settings) -> bool:
     return Path(settings.folder, "hold").exists()
 
 
+def set_hold(settings: Settings, *, is_wanted: bool) -> None:
+    """Follow the admin node's hold."""
+    if not is_wanted:
+        Path(settings.folder, "hold").unlink(missing_ok=True)
+    elif not is_held(settings):
+        atomic.write(_folder(settings) / "hold", "")
+
+
+def keep_manifests(settings: Settings, snapshots: Collection[str]) -> None:
+    """Remove the copies of all other manifests."""
+    for copy in (records(settings) / "manifests").iterdir():
+        if copy.name not in snapshots:
+            copy.unlink(missing_ok=True)
+
+
 def had_repository(settings: Settings) -> bool:
     """Return whether we have ever seen a repository at this destination."""
     return (records(settings) / _SEEN).exists()
@@ -64,10 +79,14 @@ def revision(settings: Settings) -> str:
     return ""
 
 
-def refuse_if_held(settings: Settings) -> None:
-    """Raise HeldError during a restore. A backup of a half-restored platform would become the newest one."""
+def require_writer(settings: Settings) -> None:
+    """Raise HeldError during a restore. A backup of a half-restored platform would become the newest one.
+
+    Raise StandbyError while the other service may write.
+    """
     if is_held(settings):
         raise HeldError(f"a restore is unfinished ({settings.folder}/hold exists), so no backup is taken or removed")
+    lease.require(settings)
 
 
 @contextlib.contextmanager
@@ -118,7 +137,7 @@ def reading(settings: Settings, *, cached: bool = True) -> Iterator[Catalogue]:
 @contextlib.contextmanager
 def writing(settings: Settings, say: Say) -> Iterator[Catalogue]:
     """Give the backups, for adding one. Create the repository if this destination never had one."""
-    refuse_if_held(settings)
+    require_writer(settings)
     settle(settings, say)
     with lock(settings, USE, shared=True) as held:
         with lock(settings, "create.lock"):
@@ -130,7 +149,7 @@ def writing(settings: Settings, say: Say) -> Iterator[Catalogue]:
 @contextlib.contextmanager
 def removing(settings: Settings, seconds: float) -> Iterator[Catalogue]:
     """Give the backups, for removing snapshots. Raise BusyError if others use them for longer than the `seconds`."""
-    refuse_if_held(settings)
+    require_writer(settings)
     with lock(settings, REPAIR, shared=True, seconds=0), lock(settings, USE, seconds=seconds) as held:
         catalogue = _catalogue(settings, held)
         earlier_boot.unlock(catalogue.restic)
@@ -152,10 +171,12 @@ def glance(settings: Settings) -> Catalogue:
 
 
 def restic(settings: Settings, *locks: int) -> Restic:
-    """Return restic with our cache. The damage that it meets is recorded."""
-    folder = records(settings)
-    observer = witness.Witness(folder, partial(note_change, settings))
-    return Restic(settings.access, earlier_boot.cache(folder / "restic-cache"), locks, observer, places.bound(settings))
+    """Return restic with our cache. It writes, and records the damage that it meets, only during the present term."""
+    folder, term = records(settings), lease.term(settings)
+    observer = witness.Witness(folder, partial(note_change, settings), lambda: lease.term(settings) == term != "")
+    fence = partial(lease.require, settings, term) if settings.peer else None
+    cache = earlier_boot.cache(folder / "restic-cache")
+    return Restic(settings.access, cache, locks, observer, places.bound(settings), fence)
 
 
 def clean_cache(settings: Settings) -> None:
@@ -178,7 +199,7 @@ def _existing_or_new(settings: Settings, held: int, say: Say) -> Catalogue:
         if had_repository(settings):  # a disk that is not mounted leaves an empty folder
             raise NoRepositoryError(
                 f"the backups at {settings.destination} are gone",
-                f"mount their disk; to start there without them, remove {records(settings) / _SEEN} on the admin node",
+                f"mount their disk; to start there without them, remove {records(settings) / _SEEN} on this node",
             ) from None
         say(f"creating the repository at {settings.destination}")
         Restic(settings.access, locks=(held,)).create()

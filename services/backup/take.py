@@ -26,7 +26,7 @@ _NOT_YET = Missing(DATA, "", "the backup has not finished this part")
 
 def platform(settings: Settings, say: Say, *, by: str = "", named: Callable[[str], Part] = parts.named) -> Manifest:
     """Take a backup of all parts, then remove old ones. Raise BackupError. `named` returns a part."""
-    store.refuse_if_held(settings)
+    store.require_writer(settings)
     failure = status.current(settings, time.time())["failure"]
     with store.lock(settings, store.TAKE, seconds=_LOCK_SECONDS):
         status.note_start(settings)

@@ -68,7 +68,7 @@ class Writer:
 
     def commit(self, missing: Sequence[Missing], by: str, role: str = MANIFEST) -> Manifest:
         """Store the manifest, which makes the streams a backup. It also names what live releases need and lack."""
-        store.refuse_if_held(self._settings)
+        store.require_writer(self._settings)
         registry = self._settings.registry.name if self._settings.registry else ""
         missing = (*missing, *completeness.gaps(self.contents, registry, missing))
         self._catalogue = self._catalogue.again()

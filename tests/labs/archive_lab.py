@@ -193,7 +193,7 @@ class Lab:
         self.archiver, before = archiver.Archiver(self.settings), set(threading.enumerate())
         tls, readers = server.check(self.settings, "test")
         routes, ready, stop = (
-            server.application(self.settings, readers, self.archiver),
+            server.application(self.settings, readers, lambda: self.archiver),
             threading.Event(),
             threading.Event(),
         )

@@ -89,3 +89,10 @@ class HeldError(BackupError):
 
     kind = "held"
     next_step = "finish the restore: run its command again"
+
+
+class StandbyError(BackupError):
+    """Of two services, this one is not the elected writer."""
+
+    kind = "standby"
+    next_step = "try again in a minute; if neither service writes then, repair ZooKeeper: bootstrap status"

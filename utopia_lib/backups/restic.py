@@ -34,6 +34,8 @@ _END_SECONDS = 10.0  # to remove its lock
 _LAST_UPLOADS_SECONDS = 2 * 3600.0
 _SLOWEST_UPLOAD = 20_000  # bytes a second
 _WRONG_SIZE = re.compile(r"pack \w+: unexpected file size")  # the check of 0.14 would retry each read for a minute
+_FENCE_SECONDS = 0.2
+_FROZEN_SECONDS = 600.0  # restic renews its lock every 5 minutes, and others remove it after 30
 _SSH_ERRORS = "ssh-errors"  # restic passes them on, but may exit before it has done so
 
 
@@ -86,6 +88,7 @@ class Run:
         self.process, self._where, self._patience, self._of_ssh = process, where, patience, of_ssh
         self.messages: deque[str] = deque(maxlen=lines)
         self.report = report or (lambda error: error)
+        self._refusal: BackupError | None = None
         self._listener = threading.Thread(target=self._listen, daemon=True)
         self._listener.start()
 
@@ -106,6 +109,8 @@ class Run:
         """Wait for its end. Raise BackupError if it failed."""
         status = self.process.wait()
         self._listener.join(_END_SECONDS)  # an ssh that hangs would keep the pipe open
+        if status and self._refusal:
+            raise self._refusal
         if status:
             of_ssh = self._of_ssh.read_text(errors="replace").splitlines()[-20:] if self._of_ssh.exists() else []
             lines = [*self.messages, *of_ssh] or [f"it ended with status {status}"]
@@ -119,6 +124,20 @@ class Run:
         except subprocess.TimeoutExpired:
             self.process.kill()
             self.process.wait()
+
+    def guard(self, fence: Callable[[], None]) -> None:
+        """End it as soon as `fence` raises BackupError. Return at its end."""
+        allowed = time.time()
+        while self.process.poll() is None:
+            try:
+                fence()
+            except BackupError as error:
+                self._refusal = error
+                if time.time() - allowed > _FROZEN_SECONDS:  # it would go on without a lock while it tidies up
+                    self.process.kill()
+                self.stop()
+            allowed = time.time()
+            time.sleep(_FENCE_SECONDS)
 
     def _give_up(self, seconds: float) -> None:
         self.messages.append(f"Fatal: its uploads did not end within {seconds / 60:.0f} minutes; check the free space")
@@ -142,6 +161,7 @@ class Restic:
     """restic for one destination. `locks`: open files of ours that it keeps, so that they outlast our death.
 
     `bound` raises FullError if the repository may not grow by so many bytes.
+    `fence` raises BackupError if we must not write. That prevents or ends each command without `--no-lock`.
     """
 
     access: Access
@@ -149,11 +169,14 @@ class Restic:
     locks: tuple[int, ...] = ()
     observer: _Observer | None = None
     bound: Callable[[int], None] | None = None
+    fence: Callable[[], None] | None = None
 
     @contextlib.contextmanager
     def start(self, *arguments: str, stdin: int | IO[bytes] = subprocess.DEVNULL) -> Iterator[Run]:
         """Run a command inside the context. Raise InvalidError if it cannot start."""
         self.access.check()
+        if fence := None if "--no-lock" in arguments else self.fence:
+            fence()
         # The files of secrets have no name, so a kill leaves nothing behind.
         with (
             tempfile.TemporaryDirectory(prefix="utopia-restic-") as scratch,
@@ -192,6 +215,8 @@ class Restic:
             report = partial(self._report, arguments)
             of_ssh = Path(scratch) / _SSH_ERRORS
             run = Run(process, self.access.destination, patience, of_ssh, lines=lines, report=report)
+            if fence:
+                threading.Thread(target=run.guard, args=(fence,), daemon=True).start()
             try:
                 yield run
             finally:

@@ -1,4 +1,4 @@
-"""The part of `bootstrap backup` for environments with backups. The admin node does all but a rehearsal."""
+"""The part of `bootstrap backup` for environments with backups. The backup service does all but a rehearsal."""
 
 from __future__ import annotations
 

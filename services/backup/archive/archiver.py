@@ -7,6 +7,7 @@ import logging
 import threading
 import time
 from collections.abc import Callable, Iterator
+from typing import Any
 
 from services.backup import status, store
 from services.backup.archive import merging, summaries
@@ -23,7 +24,7 @@ LOOK_SECONDS, MERGE_SECONDS, HURRY_SECONDS = 10.0, 3600.0, 15.0
 
 
 class Archiver:
-    """While the scheduler does not answer, the followers go on with what it said last."""
+    """While the scheduler does not answer, the followers go on with what it said last. It runs once."""
 
     def __init__(self, settings: Settings) -> None:
         self._settings, self._shared = settings, Shared(settings, Index(settings), Places(settings))
@@ -42,6 +43,11 @@ class Archiver:
             self._stop.set()
             for each in list(self._followers.values()):
                 each.stop()
+
+    def saved(self, app: str) -> dict[str, Any]:
+        """Return the part of a summary that describes the destination, even before a visit. Raise BackupError."""
+        (index := self._shared.index).refresh()
+        return summaries.of_saved(index.chains(app), index.streams(app))
 
     def hurry(self, app: str, second: int | None = None) -> None:
         """Try to get a database's WAL up to this time, or up to now, to the destination."""

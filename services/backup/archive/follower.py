@@ -85,7 +85,7 @@ class Follower:
     def _round(self, *, is_urgent: bool) -> bool:
         """Return whether the next visit can wait for the usual time."""
         try:
-            store.refuse_if_held(self._shared.settings)
+            store.require_writer(self._shared.settings)
             try:
                 spool = self._drain()
             except AgentError:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import threading
+import time
 from collections.abc import Sequence
 
-from services.backup import store
+from services.backup import lease, store
 from services.backup.archive import places
 from services.backup.settings import Settings
 from utopia_lib.backups import chains as repository_chains
@@ -13,6 +14,8 @@ from utopia_lib.backups import states
 from utopia_lib.backups.batches import Batch, Batches
 from utopia_lib.backups.errors import NoRepositoryError
 from utopia_lib.backups.manifest import Stream
+
+_STANDBY_SECONDS = 10  # for which a listing counts, while the other service changes the destination
 
 
 class Index:
@@ -31,7 +34,7 @@ class Index:
         """List the destination if backups have changed. That does not wait for a prune. Raise BackupError."""
         settings = self._settings
         with self._listing:
-            revision = store.revision(settings)
+            revision = store.revision(settings) if lease.term(settings) else str(time.monotonic() // _STANDBY_SECONDS)
             if self.is_known and revision == self._revision:
                 return
             with self._lock:

@@ -48,7 +48,7 @@ class Places:
     def upload(self, batch: Batch, file: IO[bytes]) -> Batch:
         """Store a new batch."""
         settings = self._settings
-        store.refuse_if_held(settings)
+        store.require_writer(settings)
         if not store.had_repository(settings):
             with store.writing(settings, log.info):  # creates it: a spool may wait from before a change of destination
                 pass

@@ -11,7 +11,7 @@ from collections.abc import Collection, Sequence
 from pathlib import Path
 from typing import Any
 
-from services.backup import store
+from services.backup import lease, store
 from services.backup.damage import record
 from services.backup.settings import Settings
 from utopia_lib.backups import chains, states
@@ -44,9 +44,9 @@ def keep_only(settings: Settings, apps: Collection[str]) -> None:
         _path(settings, app).unlink(missing_ok=True)
 
 
-def one(settings: Settings, app: str, now: float) -> dict[str, Any]:
-    """Return what the consoles get."""
-    found = _read(_path(settings, app))
+def one(settings: Settings, app: str, now: float, **saved: Any) -> dict[str, Any]:
+    """Return what the consoles get. `saved` replaces that part. The files of a standby are out of date."""
+    found = (_read(_path(settings, app)) if lease.term(settings) else _EMPTY) | saved
     start = max(found["saved"] or found["since"], found.get("resumed", 0))
     lag = max(0, int(now - start)) if found["state"] in (ARCHIVING, WAITING) else None
     pairs = itertools.pairwise(found["periods"])

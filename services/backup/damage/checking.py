@@ -48,3 +48,5 @@ def _check(settings: Settings, catalogue: Catalogue, share: str) -> None:
         log.warning("cannot copy the keys of %s: %s", catalogue.restic.access.destination, error)
     options = [f"--read-data-subset={share}"] if share else []
     replace(catalogue.restic, cache=None).run("check", "--no-lock", *options)
+    if not store.damage(settings).found:
+        copies.drop_earlier()

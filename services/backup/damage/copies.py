@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 import shutil
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import replace
 from pathlib import Path
 
@@ -15,8 +15,16 @@ from services.backup.damage import files, record
 from utopia_lib.backups.restic import Restic
 from utopia_lib.base import atomic
 
-FOLDER, _CONFIG = "copies", "config"
+FOLDER, _CONFIG, _EARLIER = "copies", "config", "earlier"
 _ID = re.compile(r"[0-9a-f]{64}")
+
+
+def expect_none(records: Path, but: Collection[str]) -> None:
+    """Stop expecting snapshots, which another writer may have removed. Their copies still serve a repair."""
+    for copy in list(records.glob(f"{FOLDER}/*/snapshots/*")):
+        if copy.name not in but:
+            (earlier := copy.parent.with_name(_EARLIER)).mkdir(exist_ok=True)
+            copy.replace(earlier / copy.name)
 
 
 class Copies:
@@ -31,7 +39,8 @@ class Copies:
 
     def content(self, path: str) -> bytes | None:
         """Return a copy, unless it is missing or damaged itself."""
-        content = (self._folder / path).read_bytes() if (self._folder / path).exists() else None
+        places = (self._folder / path, self._folder / path.replace("snapshots/", f"{_EARLIER}/"))
+        content = next((each.read_bytes() for each in places if each.exists()), None)
         return content if content and (path == _CONFIG or files.is_intact(path, content)) else None
 
     def keep_snapshots(self, starts: Iterable[str]) -> None:
@@ -48,6 +57,12 @@ class Copies:
         """Stop expecting these snapshots."""
         for each in snapshots:
             (self._folder / "snapshots" / each).unlink(missing_ok=True)
+            (self._folder / _EARLIER / each).unlink(missing_ok=True)
+
+    def drop_earlier(self) -> None:
+        """Remove the copies from before this term, after a check without findings."""
+        for each in self._ids(_EARLIER):
+            (self._folder / _EARLIER / each).unlink(missing_ok=True)
 
     def clear(self) -> None:
         """Forget a former repository."""

@@ -82,6 +82,17 @@ def note(records: Path, place: str, text: str, lost: Collection[str] = ()) -> No
         damage.lost = sorted({*damage.lost, *lost})
 
 
+def adopt(records: Path, other: Damage, *, is_whole: bool) -> None:
+    """Add what the other service knows. If that `is_whole`, also forget what it has repaired."""
+    with changing(records) as damage:
+        own = Damage() if is_whole else damage
+        damage.proven = (
+            [each for each in other.proven if not own.found or each in own.proven] if other.found else own.proven
+        )
+        damage.found, damage.spared = other.found | own.found, other.spared | own.spared
+        damage.lost = sorted({*own.lost, *other.lost})
+
+
 def note_read(records: Path, snapshots: Collection[str]) -> None:
     """Record that these snapshots were read from the destination, and were right."""
     with changing(records) as damage:

@@ -18,7 +18,7 @@ from utopia_lib.backups.manifest import Manifest
 
 def repair(settings: Settings, say: Say, take: Callable[[], Manifest]) -> dict[str, Any]:
     """Return the list of backups afterwards. Raise BackupError or OSError; the same command then continues."""
-    store.refuse_if_held(settings)
+    store.require_writer(settings)
     with store.lock(settings, store.REPAIR, seconds=0):
         repositories = [Mending(settings, store.restic(settings), say)]
         repositories[0].open()

@@ -21,21 +21,26 @@ _NOT_OF_BACKUPS = re.compile(r"<lock/|/locks/|Save\(")
 
 @dataclass(frozen=True, slots=True)
 class Witness:
-    """The observer of restic. `notify` is called after a snapshot was found to be lost."""
+    """The observer of restic. `notify` is called after a snapshot was found to be lost.
+
+    It records no damage unless `is_writer`: our locks do not stop a prune of the other service.
+    """
 
     records: Path
     notify: Callable[[], None]
+    is_writer: Callable[[], bool]
 
     def expected(self, restic: Restic) -> set[str]:
         """Return the snapshots that a listing must have, while the caller's lock prevents removals."""
-        return Copies(self.records, restic).snapshots()
+        return Copies(self.records, restic).snapshots() if self.is_writer() else set()
 
     def missed(self, restic: Restic, warnings: Sequence[str], snapshots: Sequence[str]) -> None:
         """Record what a listing lacks. Raise UnreachableError: restic also skips what it cannot download."""
         if isinstance(outage := failures.explain(restic.access.destination, warnings), errors.UnreachableError):
             raise outage
         text = f"the data at {restic.access.destination} is damaged ({warnings[0]})"
-        record.note(self.records, record.place_of(restic), text, snapshots)
+        if self.is_writer():
+            record.note(self.records, record.place_of(restic), text, snapshots)
 
     def stored(self, restic: Restic, snapshot: str) -> None:
         """Expect a new snapshot."""
@@ -47,7 +52,7 @@ class Witness:
 
     def failed(self, restic: Restic, error: BackupError, snapshot: str) -> BackupError:
         """Record a failure if it is damage. Return the error with its true cause."""
-        if isinstance(error, _UNRELATED) or _NOT_OF_BACKUPS.search(str(error)):
+        if isinstance(error, _UNRELATED) or _NOT_OF_BACKUPS.search(str(error)) or not self.is_writer():
             return error
         if isinstance(error, DamagedError):
             try:  # a disk that goes away during a read looks like missing files

@@ -6,6 +6,7 @@ The definition counts, not a release: people can also create applications with M
 from __future__ import annotations
 
 import json
+import time
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Any
@@ -21,6 +22,8 @@ from utopia_lib.service import logins
 from utopia_lib.service.settings import SettingsError
 
 SECONDS = 30.0
+_CONNECT_SECONDS = 10.0
+_FAILED: dict[str, float] = {}  # URL -> its last failure. So only one request waits for a dead scheduler
 _DATABASE = "utopia-database"  # the label of utopia_lib/model/databases/server.py
 _BINDING = ("IS", "CLUSTER")  # operators of a constraint that names one host
 
@@ -112,13 +115,14 @@ def _get(settings: Settings, path: str) -> Any:
         raise PartError(f"no access to the scheduler: {error}", "run `bootstrap cluster`") from error
     headers = {"User-Agent": edge_report.CONSOLE_AGENT}  # or drains wait for us, as for a load balancer
     reasons = []
-    for url in settings.scheduler.urls:
+    for url in sorted(settings.scheduler.urls, key=lambda each: _FAILED.get(each, 0)):
         try:
-            with Connection(url, SECONDS, tls=tls, login=login) as scheduler:
+            with Connection(url, _CONNECT_SECONDS, silence=SECONDS, tls=tls, login=login) as scheduler:
                 answer = scheduler.ask("GET", path, headers=headers)
                 if answer.status in (HTTPStatus.OK, HTTPStatus.NOT_FOUND):
                     return json.load(answer) if answer.status == HTTPStatus.OK else None
             reasons.append(f"{url}: status {answer.status}")
         except (OSError, ValueError) as error:
             reasons.append(f"{url}: {error}")
+        _FAILED[url] = time.monotonic()
     raise PartError(f"no scheduler tells which applications have data ({'; '.join(reasons)})", "bootstrap status")

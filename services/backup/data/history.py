@@ -45,7 +45,7 @@ def listed(settings: Settings, app: str) -> list[Json]:
 
 def add(settings: Settings, app: str, by: str, say: Say) -> Json:
     """Take a backup. Return {"result": its entry in the list}, or {"error", "output"} if it cannot be prepared."""
-    store.refuse_if_held(settings)
+    store.require_writer(settings)
     with _turn(app, say):
         source = data.of_application(settings, app, say)
         if isinstance(source, Missing):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
+from services.backup import admin_files
 from services.backup.parts import Contents, Say, Source
 from services.backup.settings import Settings
 from utopia_lib.backups.errors import PartError
@@ -13,6 +14,9 @@ from utopia_lib.backups.manifest import RELEASE
 
 def save(settings: Settings, _say: Say) -> Iterator[Source]:
     """Yield the files. A run replaces the copy in one step, so it is always one revision."""
+    if settings.is_second:
+        yield from admin_files.streams(settings, "state")
+        return
     try:
         content = Path(settings.state_file).read_bytes()
     except OSError as error:

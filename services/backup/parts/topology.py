@@ -7,6 +7,7 @@ import tarfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from services.backup import admin_files
 from services.backup.parts import Say, Source
 from services.backup.settings import Settings
 from utopia_lib.backups.errors import PartError
@@ -15,6 +16,9 @@ from utopia_lib.backups.topology import MAIN
 
 def save(settings: Settings, _say: Say) -> Iterator[Source]:
     """Yield the archive. It has no times or owners, so equal folders are stored once."""
+    if settings.is_second:
+        yield from admin_files.streams(settings, "topology")
+        return
     folder = Path(settings.topology_folder).resolve()
     files = {path.relative_to(folder).as_posix(): path for path in sorted(folder.rglob("*")) if path.is_file()}
     if MAIN not in files:

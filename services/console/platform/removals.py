@@ -61,8 +61,8 @@ async def _hand_over(console: Console, paths: list[str]) -> str:
     await recovery.restored(console)  # an unfinished restore still needs the records
     records = [found.document for path in paths if (found := await console.store.get(path))]
     if records and (service := console.settings.backup) and service.urls:  # without backups, nothing can undo them
-        tls = backup_service.login(console.settings, service)
-        answer = await http.request("POST", f"{service.urls[0]}/v1/removals", None, json={"removals": records}, tls=tls)
+        url, tls = await backup_service.find(console.settings, service, patient=True)
+        answer = await http.request("POST", f"{url}/v1/removals", None, json={"removals": records}, tls=tls)
         if answer.status != 200:
             is_explained = answer.headers.get("Content-Type", "").startswith("application/json")
             reason = answer.json()["error"] if is_explained else f"status {answer.status}"

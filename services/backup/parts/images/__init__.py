@@ -124,7 +124,7 @@ def _section(settings: Settings) -> Registry:
 
 def _registry(settings: Settings) -> Server:
     section = _section(settings)
-    return Server("the registry", [section.url], section.login_file, section.ca_file)
+    return Server("the registry", [section.url, *section.others], section.login_file, section.ca_file)
 
 
 def _records(stored: Sequence[Stored]) -> Iterator[tuple[Record, Iterator[bytes]]]:

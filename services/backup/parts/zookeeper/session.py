@@ -16,9 +16,10 @@ from utopia_lib.backups.nodes import Nodes
 from utopia_lib.service import logins
 from utopia_lib.service.zookeeper import client
 
+WRITERS = "/utopia-backup"  # the election of two backup services
 # These describe running machines: the elected master, that members have formed a log index, the ensemble itself.
 # A restored /elasticsearch/formed would keep new members from forming one.
-OF_MACHINES = frozenset({"/mesos", "/elasticsearch", "/elasticsearch-formed", "/zookeeper"})
+OF_MACHINES = frozenset({"/mesos", "/elasticsearch", "/elasticsearch-formed", "/zookeeper", WRITERS})
 CONNECT_SECONDS = 30.0
 
 

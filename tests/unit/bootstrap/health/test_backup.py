@@ -10,6 +10,7 @@ import pytest
 from samples.more_topologies import with_backup
 
 from bootstrap.health import View, backup
+from bootstrap.health.net import UnansweredError
 from bootstrap.topology import config
 from bootstrap.topology.backup import of as pillar_of
 
@@ -71,7 +72,7 @@ def test_data_beside_its_only_backups_is_a_problem(monkeypatch, destination, adm
     volumes = [{"hostPath": "/var/lib/utopia-data/shop/db"}]
     apps = [{"id": "/hello"}, {"id": "/shop/db", "container": {"volumes": volumes}, "labels": labels}]
     monkeypatch.setattr(backup.marathon, "applications", lambda _view: apps)
-    monkeypatch.setattr(backup, "ask", lambda _view: WELL)
+    monkeypatch.setattr(backup, "ask", lambda *_: WELL)
     wrong = [row for row in backup.check(View(cluster, logins={backup.SECRET: ("operator", "")})) if row.wrong]
     assert ["the data of shop/db has no copy outside" in row.detail for row in wrong] == [True] * is_problem
 
@@ -85,4 +86,50 @@ def test_a_destination_that_no_run_has_applied_is_a_problem(tmp_path: Path) -> N
 @pytest.mark.parametrize("given", [{}, {"read_back": True}, {"read_back": False}])
 def test_the_destination_is_read_back_unless_the_operator_declines(tmp_path: Path, given: dict[str, bool]) -> None:
     cluster = config.load(with_backup(tmp_path, {"destination": "/mnt/backups", **given}))
-    assert pillar_of(cluster)["config"].get("read_back", False) == given.get("read_back", True)
+    assert pillar_of(cluster, *cluster.with_role("backup"))["config"].get("read_back", False) == given.get(
+        "read_back", True
+    )
+
+
+STANDBY = WELL | {"writes": False, "next": False, "ready": True}
+
+
+def with_more_roles(tmp_path: Path, settings: dict[str, str] | None, *roles: str) -> View:
+    cluster = config.load(with_backup(tmp_path, settings))
+    other = cluster.with_role("zookeeper")[0]
+    nodes = (replace(node, roles=(*node.roles, *roles)) if node is other else node for node in cluster.nodes)
+    return View(replace(cluster, nodes=tuple(nodes)), logins={backup.SECRET: ("operator", "")})
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "problems"),
+    [
+        (WELL, STANDBY, []),
+        (STANDBY | {"next": True}, STANDBY, []),
+        (STANDBY, WELL | {"old": True}, ["although one is due"]),
+        (None, WELL, ["refuses connections"]),
+        (None, STANDBY, ["refuses connections"]),
+        (STANDBY, STANDBY, ["elected neither service"]),
+        (WELL, STANDBY | {"ready": False}, ["cannot take over"]),
+        (None, STANDBY | {"hold": True}, ["refuses connections", "a restore is unfinished"]),
+    ],
+)
+def test_rows_of_two_services(tmp_path, monkeypatch, first, second, problems):
+    def ask(_view, node):
+        if (answer := first if "admin" in node.roles else second) is None:
+            raise UnansweredError("refuses connections")
+        return answer
+
+    monkeypatch.setattr(backup, "ask", ask)
+    rows = backup.check(with_more_roles(tmp_path, None, "registry", "backup"))
+    assert len({row.node for row in rows}) == len(rows) == 2
+    assert all(text in row.detail for text, row in zip(problems, [row for row in rows if row.wrong], strict=True))
+
+
+@pytest.mark.parametrize("destination", ["/mnt/backup", "own-machines"])
+@pytest.mark.parametrize("roles", [(), ("registry",)])
+def test_a_folder_beside_two_registries_is_a_warning(tmp_path, monkeypatch, destination, roles):
+    monkeypatch.setattr(backup, "ask", lambda *_: WELL)
+    rows = backup.check(with_more_roles(tmp_path, {"destination": destination}, *roles))
+    assert not any(row.wrong for row in rows)
+    assert sum("cannot fail over" in row.detail for row in rows) == len(roles)

@@ -91,8 +91,9 @@ def test_it_may_call_what_it_saves_and_agents_may_not_call_it(tmp_path: Path) ->
         ("marathon", "http"),
         ("mesos-agent", "data"),
         ("registry", "https"),
+        ("backup", "https"),
     }
-    assert [rule.callers for rule in rules if rule.role == backup.ROLE] == [("console", "operator")]
+    assert [rule.callers for rule in rules if rule.role == backup.ROLE] == [("console", "backup", "operator")]
 
 
 def test_an_admin_node_alone_can_have_it(tmp_path: Path) -> None:
@@ -140,8 +141,59 @@ def test_a_wrong_region_and_style_are_reported(tmp_path: Path) -> None:
 
 def test_own_backups_know_the_log_index_only_on_their_own_node() -> None:
     cluster = config.load("prod")
-    assert "log_index_disk" not in backup.of(cluster)["config"]
+    assert "log_index_disk" not in backup.of(cluster, *backup.nodes(cluster))["config"]
     nodes = [replace(n, roles=(*n.roles, "elasticsearch")) if backup.ROLE in n.roles else n for n in cluster.nodes]
-    written = backup.of(replace(cluster, nodes=tuple(nodes)))["config"]
+    cluster = replace(cluster, nodes=tuple(nodes))
+    written = backup.of(cluster, *backup.nodes(cluster))["config"]
     repository = places.local(service.parse({**written, "lineage": "a"}, "the plan"))
     assert repository.log_index == ("/var/lib/elasticsearch", "85%")
+
+
+S3 = {"destination": "s3:https://s3.example.com/b"}
+
+
+def with_registries(folder: Path, settings: dict[str, str], *holders: str) -> Plan:
+    """Return a plan that lists the admin node last, and has the range store-[1:2]."""
+
+    def change(document: dict[str, Any]) -> None:
+        nodes = document["nodes"]
+        nodes["store-[1:2]"] = {"address": "172.30.71.[31:32]", "roles": []}
+        nodes["admin-1"] = nodes.pop("admin-1") | {"roles": ["admin"]}
+        for name in holders:
+            nodes[name]["roles"].append("registry")
+        document["settings"][backup.COMPONENT] = settings
+        del document["driver"]["publish"]
+
+    return slim(folder, change)
+
+
+@pytest.mark.parametrize(
+    ("settings", "holders", "others"),
+    [
+        (S3, ("admin-1", "control-1"), ["control-1"]),
+        (S3, ("control-1", "agent-1"), ["control-1"]),
+        (S3, ("store-[1:2]",), ["store-1"]),
+        (S3, ("control-1",), []),
+        ({"destination": "sftp:a@nas.example.com:/b", "host_key": HOST_KEY}, ("admin-1", "agent-1"), ["agent-1"]),
+        ({"destination": "sftp:a@localhost:/b", "host_key": HOST_KEY}, ("admin-1", "agent-1"), []),
+        ({"destination": "/mnt/backup"}, ("admin-1", "control-1"), []),
+        ({"destination": "own-machines"}, ("admin-1", "control-1"), []),
+    ],
+)
+def test_two_registries_and_a_remote_destination_give_a_second_service(tmp_path, settings, holders, others) -> None:
+    made = with_registries(tmp_path, settings, *holders)
+    assert [node.name for node in backup.nodes(made.cluster)] == ["admin-1", *others]
+    assert {name for name, names in made.secrets.items() if backup.PASSWORD in names} == {"admin-1", *others}
+    assert bool(settings_of(made).peer) == bool(others)
+    assert [str(node.address) for node in made.cluster.nodes if node.name == "store-2"] == ["172.30.71.32"]
+
+
+def test_each_of_two_services_knows_the_other_and_both_registries(tmp_path: Path) -> None:
+    made = with_registries(tmp_path, S3, "admin-1", "control-1")
+    first = settings_of(made)
+    second = service.parse({**made.node_pillar["control-1"]["backup"]["config"], "lineage": "a"}, "the plan")
+    assert (first.peer, first.is_second, second.peer, second.is_second) == (second.bind, False, first.bind, True)
+    assert not second.own_folder
+    own, other = "https://172.30.71.10:5000", "https://172.30.71.11:5000"
+    assert [(each.registry.url, *each.registry.others) for each in (first, second)] == [(own, other), (other, own)]
+    assert len(made.pillar["console"]["services"]["backup"]["urls"]) == 2
