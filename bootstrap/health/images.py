@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from http import HTTPStatus
 from typing import Any
 
@@ -12,7 +12,7 @@ from bootstrap.health.model import Health, View
 from bootstrap.health.net import Login, UnansweredError, send
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import backup, registry
-from bootstrap.topology.model import Cluster
+from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.registry import PULL, ROLE
 from utopia_lib.model.definition import trees
 from utopia_lib.model.image_name import ImageName
@@ -26,10 +26,13 @@ _PATIENT_SECONDS = 30.0
 def check(view: View) -> list[Health]:
     """Return the row of the service, or what it lacks."""
     rows = sites.check_of(ROLE)(view)
-    if any(row.wrong for row in rows) or not (found := problems(view)):
+    serving = _serving(view.cluster, rows)
+    if not (serving and (found := problems(view, serving))):
         return rows
+    named = dict.fromkeys(row.node for row in found)
     # Neither a restore nor a push replaces a file that exists.
-    return stores.first(stores.now(view, ROLE, found[0].node), found)
+    damage = [row for node in named for row in stores.now(view, ROLE, node)]
+    return [*(row for row in rows if row.node not in named), *stores.first(damage, found)]
 
 
 def lost(cluster: Cluster) -> list[str]:
@@ -37,19 +40,38 @@ def lost(cluster: Cluster) -> list[str]:
     secrets, name = Secrets(cluster.env), marathon.SECRET
     logins = {name: Login("operator", secrets.value(name))} if name in secrets.names() else {}
     view = View(cluster, seconds=_PATIENT_SECONDS, logins=logins)
-    rows = problems(view) if cluster.with_role(ROLE) else []
+    nodes: Sequence[Node] = cluster.with_role(ROLE)
+    if nodes[1:]:  # a dead one must not cost all that patience
+        nodes = _serving(cluster, sites.check_of(ROLE)(View(cluster))) or nodes
+    rows = problems(view, nodes, each=False) if nodes else []
     return [f"registry: {row.detail}; restore another backup's images, or deploy again" for row in rows]
 
 
-def problems(view: View) -> list[Health]:
-    """Return the findings about images. Without a scheduler there are none: its own check reports that."""
-    node = view.cluster.with_role(ROLE)[0].name
-    wanted = live(marathon.applications(view), registry.of(view.cluster)["pull"])
-    try:
-        lacking = _lacking(view, sorted(set(wanted.values())))
-    except UnansweredError as error:
-        return [Health(ROLE, node, "degraded", f"its images are unknown: {error}", view.journal(node, view.unit(ROLE)))]
-    return [] if lacking is None else judged(view, node, wanted, lacking)
+def problems(view: View, nodes: Iterable[Node], *, each: bool = True) -> list[Health]:
+    """Return the findings about images. Without a scheduler there are none: its own check reports that.
+
+    `each`: also report a node that fails or is behind, while the other one has the images.
+    """
+    own = registry.of(view.cluster)["pull"]
+    wanted, lacking, single = live(marathon.applications(view), own), {}, []
+
+    def degraded(node: str, text: str) -> Health:
+        return Health(ROLE, node, "degraded", text, view.journal(node, view.unit(ROLE)))
+
+    for node in nodes:
+        try:
+            if (found := _lacking(view, node, sorted(set(wanted.values())))) is not None:
+                lacking[node.name] = found
+        except UnansweredError as error:
+            single.append(degraded(node.name, f"its images are unknown: {error}"))
+    if not lacking:
+        return single
+    nowhere = set.intersection(*lacking.values())
+    for name, found in lacking.items():
+        uncopied = found - nowhere
+        if behind := sorted(app for app, image in wanted.items() if image in uncopied):
+            single.append(degraded(name, f"has not yet copied the image of {some(behind)} from the other registry"))
+    return [*judged(view, next(iter(lacking)), wanted, nowhere), *(single if each else ())]
 
 
 def live(apps: Iterable[Mapping[str, Any]], own: str) -> dict[str, str]:
@@ -79,10 +101,15 @@ def judged(view: View, node: str, wanted: Mapping[str, str], lacking: Collection
     return rows
 
 
-def _lacking(view: View, images: list[str]) -> set[str] | None:
+def _serving(cluster: Cluster, rows: Iterable[Health]) -> list[Node]:
+    wrong = {row.node for row in rows if row.wrong}
+    return [node for node in cluster.with_role(ROLE) if node.name not in wrong]
+
+
+def _lacking(view: View, node: Node, images: list[str]) -> set[str] | None:
     """Return the images that cannot be pulled, or None if the registry is too old to check. Raise UnansweredError."""
     cluster, found = view.cluster, set[str]()
-    where = str(cluster.with_role(ROLE)[0].address), cluster.port(ROLE, "https")
+    where = str(node.address), cluster.port(ROLE, "https")
     ca = paths.state_dir(cluster.env) / "ca/ca.crt"
     for start in range(0, len(images), _AT_ONCE):
         login, names = Login(PULL["user"], Secrets(cluster.env).value(PULL["secret"])), images[start : start + _AT_ONCE]

@@ -9,6 +9,7 @@ from bootstrap.topology.model import CA_FILE, Cluster
 
 INGRESS = "ingress"
 LOOPBACK = "localhost"  # every name below it leads to the operator's machine
+_WITH_SESSIONS = ("registry",)  # the requests of an upload must reach the same node
 
 
 def domains(cluster: Cluster) -> tuple[str, ...]:
@@ -36,6 +37,8 @@ def routes(cluster: Cluster) -> dict[str, dict[str, Any]]:
                 "url": url(cluster, role.site.name),
                 "health": role.site.health,
             }
+            if role.name in _WITH_SESSIONS and nodes[1:]:
+                found[role.name]["one_at_a_time"] = True
     return found
 
 

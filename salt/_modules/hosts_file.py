@@ -24,9 +24,9 @@ def others():
     """Return their lines. One that gives a name of ours another address becomes a comment; its other names stay."""
     domain, registry = __pillar__["domain"], __pillar__["registry"]
     hosts = __salt__["peers.read"]()["hosts"]
-    ours = {host["name"] + end: host["address"] for host in hosts for end in ("", f".{domain}")}
+    ours = {host["name"] + end: [host["address"]] for host in hosts for end in ("", f".{domain}")}
     if registry:
-        ours[registry["host"]] = registry["address"]
+        ours[registry["host"]] = registry["addresses"]
     return _others(ours, domain)
 
 
@@ -38,7 +38,10 @@ def _restore(name, domain):
     if FIRST not in lines or LAST not in lines:
         sys.exit(f"{OURS} is missing or damaged, so {FILE} stays as it is; `bootstrap cluster` writes both")
     rows = [line.split() for line in lines if line.strip() and line not in _FIXED]
-    ours = {each: address for address, *names in rows for each in names}
+    ours = {}
+    for address, *names in rows:
+        for each in names:
+            ours.setdefault(each, []).append(address)
     for file, wanted in ((FILE, [*lines, *_others(ours, domain)]), (NAME, [name])):
         if _lines(file) != wanted:
             # In place, because in a container the file is a mount.
@@ -65,7 +68,7 @@ def _others(ours, domain):
 
 def _without_conflicts(line, ours):
     address, *names = line.partition("#")[0].split() or [""]
-    rest = [name for name in names if ours.get(name.lower(), address) == address]
+    rest = [name for name in names if address in ours.get(name.lower(), [address])]
     if rest == names:
         return [line]
     return [f"# replaced by the platform's names: {line}", *([" ".join([address, *rest])] if rest else [])]

@@ -1,4 +1,4 @@
-{%- set programs = ['node_proof.py', 'node_steps.py', 'agent_steps.py', 'node_load.py', 'node_pending.py'] %}
+{%- set programs = ['node_proof.py', 'node_steps.py', 'agent_steps.py', 'node_load.py', 'node_pending.py', 'registry_detour.py'] %}
 
 install the Docker client of node-proof:
   program.managed:

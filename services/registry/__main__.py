@@ -8,11 +8,15 @@ import sys
 from functools import partial
 
 from services.registry import garbage, offers
+from services.registry.copies import Copies
 from services.registry.owners import Owners
+from services.registry.pair import Pair
+from services.registry.peer import Peer
 from services.registry.pushes import Pushes
 from services.registry.relay import BUFFER, Relay
 from services.registry.server import Front
 from services.registry.settings import Settings, load
+from utopia_lib.http import trust
 from utopia_lib.service import daemon, http_server, logins
 from utopia_lib.service.accounts import tokens
 from utopia_lib.service.settings import address
@@ -41,6 +45,8 @@ async def check(settings: Settings) -> None:
     logins.load_first(settings.zookeeper_login_file, "zookeeper_login_file")
     logins.load(settings.pull_login_file, "pull_login_file")
     _backup_login(settings)
+    if settings.peer:
+        trust.context(settings.peer_ca_file)
 
 
 def _backup_login(settings: Settings) -> logins.Logins | None:
@@ -56,7 +62,14 @@ async def serve(settings: Settings) -> None:
     pushes = Pushes(settings.folder, settings.quiet_seconds)
     pullers = logins.load(settings.pull_login_file, "pull_login_file")
     relay, backup = Relay(settings.storage), _backup_login(settings)
-    front = Front(relay, owners, pushes, pullers, backup, private_teams=settings.private_teams, folder=settings.folder)
+    pair = copies = None
+    if settings.peer:
+        peer = Peer(settings.peer, trust.context(settings.peer_ca_file), pullers.pairs)
+        copies = Copies(settings, peer, pushes)
+        pair = Pair(relay, peer, copies)
+    front = Front(
+        relay, owners, pushes, pullers, backup, private_teams=settings.private_teams, folder=settings.folder, pair=pair
+    )
     async with http_server.listening(
         front.application(),
         *address(settings.bind),
@@ -65,13 +78,13 @@ async def serve(settings: Settings) -> None:
         auto_decompress=False,
         read_bufsize=BUFFER,
     ):
-        await daemon.until_signal(_work(settings, sessions, pushes))
+        await daemon.until_signal(_work(settings, sessions, pushes, copies))
     log.info("stopped")
 
 
-async def _work(settings: Settings, sessions: Sessions, pushes: Pushes) -> None:
+async def _work(settings: Settings, sessions: Sessions, pushes: Pushes, copies: Copies | None) -> None:
     images = offers.keep(settings.storage, settings.offers, pushes)
-    await asyncio.gather(sessions.keep(_idle), pushes.resume(), images)
+    await asyncio.gather(sessions.keep(_idle), pushes.resume(), images, *([copies.keep()] if copies else []))
 
 
 async def _idle(_connection: Connection) -> None:

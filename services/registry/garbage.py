@@ -11,8 +11,9 @@ import logging
 import os
 import re
 import time
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import asynccontextmanager
+from functools import partial
 from pathlib import Path
 
 from services.registry.needed import Image, superfluous
@@ -47,14 +48,10 @@ async def collect(settings: Settings) -> None:
     if not lock.held:
         raise GarbageError(f"there was always a push within {WAIT_SECONDS / 3600:g} h: nothing was removed")
     try:
-        mark = await _whole_store(settings)
-        deployed = await _deployed(settings)
-        if await _whole_store(settings) != mark:
-            raise GarbageError("ZooKeeper was restored meanwhile, so nothing was removed")
+        choose = await _rule(settings)
         async with http.Client(settings.storage, limits=http.Limits(total=60)) as client:
             images = [await _with_parts(client, image) for image in _images(Path(settings.folder) / _REPOSITORIES)]
-            lost = (mark.taken, mark.at) if mark else None
-            unused = superfluous(images, deployed, time.time() - settings.keep_days * DAY, lost)
+            unused = choose(images)
             for image in unused:
                 await client.request("DELETE", f"/v2/{image.repository}/manifests/{image.digest}", check=True)
         layers = await _remove_layers(settings)
@@ -65,6 +62,25 @@ async def collect(settings: Settings) -> None:
         raise GarbageError(f"docker-registry: {error}") from error
     finally:
         lock.release()
+
+
+async def unneeded(settings: Settings, images: list[Image]) -> set[tuple[str, str]]:
+    """Return repository and digest of the images that a collection would remove now."""
+    try:
+        return {(image.repository, image.digest) for image in (await _rule(settings))(images)}
+    except (GarbageError, UnavailableError, ConnectError) as error:
+        log.warning("all images count as needed: %s", error)
+        return set()
+
+
+async def _rule(settings: Settings) -> Callable[[list[Image]], list[Image]]:
+    """Return a function that chooses the images to remove. Raise GarbageError, and the errors of ZooKeeper."""
+    mark = await _whole_store(settings)
+    deployed = await _deployed(settings)
+    if await _whole_store(settings) != mark:
+        raise GarbageError("ZooKeeper was restored meanwhile, so nothing was removed")
+    lost = (mark.taken, mark.at) if mark else None
+    return partial(superfluous, deployed=deployed, before=time.time() - settings.keep_days * DAY, lost=lost)
 
 
 async def _whole_store(settings: Settings) -> restore_mark.Mark | None:

@@ -3,21 +3,22 @@
 from __future__ import annotations
 
 import logging
+import ssl
 from collections.abc import Mapping
 
 from aiohttp import web
-from multidict import CIMultiDict, CIMultiDictProxy
+from multidict import CIMultiDict
 from yarl import URL
 
 from services.registry.errors import invalid, unavailable
 from utopia_lib.http import asynchronous as http
+from utopia_lib.messages.manifests import ACCEPTED
 from utopia_lib.service.slowness import stretched
 
 log = logging.getLogger(__name__)
 BUFFER = 512 * 1024  # bytes that one direction of a request can hold
 _SILENCE = 900  # seconds: docker-registry checks whole layers before it answers
 _AWAY = "the registry's storage does not answer; try again in a minute"
-_LIMITS = http.Limits(sock_connect=3, sock_read=_SILENCE)
 _HEALTH = http.Limits(total=stretched(2))
 # They belong to one connection (RFC 9110, 7.6.1), or to this program alone.
 _OWN = frozenset(
@@ -26,11 +27,12 @@ _OWN = frozenset(
 
 
 class Relay:
-    """`storage`: URL of docker-registry."""
+    """`storage`: URL of docker-registry, or of the other registry. `silence`: seconds after which a transfer fails."""
 
-    def __init__(self, storage: str) -> None:
-        self._storage = URL(storage)
-        self._client = http.Client(limits=_LIMITS, connections=0, verbatim=True, read_bufsize=BUFFER)
+    def __init__(self, storage: str, *, tls: ssl.SSLContext | bool = True, silence: float = 0) -> None:
+        self._storage, self._silence = URL(storage), silence or _SILENCE
+        limits = http.Limits(sock_connect=3, sock_read=self._silence)
+        self._client = http.Client(limits=limits, tls=tls, connections=0, verbatim=True, read_bufsize=BUFFER)
 
     async def close(self) -> None:
         """Close all connections."""
@@ -56,20 +58,39 @@ class Relay:
             if "next" not in page.links:
                 return names
 
-    async def answer(self, request: web.Request, query: Mapping[str, str] | None = None) -> web.StreamResponse:
+    async def lacks(self, path: str) -> bool:
+        """Return whether docker-registry cannot serve a path of the API."""
+        method = "GET" if path.endswith("/tags/list") else "HEAD"
+        try:
+            answer = await self._client.request(method, self._storage.with_path(path), headers={"Accept": ACCEPTED})
+        except http.RequestError:
+            return True
+        return answer.status != 200
+
+    async def whole(self, request: web.Request, body: bytes | None) -> web.Response:
+        """Send a small request to docker-registry, and return its answer unsent. Raise RegistryError."""
+        url = self._storage.with_path(request.path)
+        try:
+            answer = await self._client.request(request.method, url, headers=_passed(request.headers), data=body)
+        except http.RequestError as error:
+            raise unavailable(_AWAY) from error
+        return web.Response(status=answer.status, headers=_passed(answer.headers), body=answer.body)
+
+    async def answer(
+        self, request: web.Request, query: Mapping[str, str] | None = None, login: Mapping[str, str] | None = None
+    ) -> web.StreamResponse:
         """Send the request to docker-registry, and its answer to the client. Raise RegistryError.
 
-        `query` replaces that of the request.
+        `query` replaces that of the request. `login`: further headers.
         """
         url = self._storage.with_path(request.path).with_query(request.query if query is None else query)
         body = request.content.iter_any() if request.body_exists else None
-        response = None
+        response, headers = None, _passed(request.headers)
+        headers.update(login or {})
         try:
-            async with self._client.stream(
-                request.method, url, headers=_passed(request.headers), data=body
-            ) as upstream:
+            async with self._client.stream(request.method, url, headers=headers, data=body) as upstream:
                 response = web.StreamResponse(status=upstream.status, headers=_passed(upstream.headers))
-                await _pass_on(request, upstream, response)
+                await _pass_on(request, upstream, response, self._silence)
                 return response
         except http.RequestError as error:
             if response is not None:  # the status is sent, so only a broken connection can show the failure
@@ -79,15 +100,15 @@ class Relay:
             raise unavailable(_AWAY) from error
 
 
-async def _pass_on(request: web.Request, upstream: http.Response, response: web.StreamResponse) -> None:
+async def _pass_on(request: web.Request, upstream: http.Response, response: web.StreamResponse, silence: float) -> None:
     try:
         await response.prepare(request)
-        async for piece in http.pieces(upstream, _SILENCE):
+        async for piece in http.pieces(upstream, silence):
             await response.write(piece)
         await response.write_eof()
     except ConnectionResetError:
         log.info("%s went away during %s %s", request.remote, request.method, request.path)
 
 
-def _passed(headers: CIMultiDictProxy[str]) -> CIMultiDict[str]:
+def _passed(headers: Mapping[str, str]) -> CIMultiDict[str]:
     return CIMultiDict((name, value) for name, value in headers.items() if name.lower() not in _OWN)

@@ -13,6 +13,8 @@ from aiohttp import web
 from services.registry import private, rights, stock
 from services.registry.errors import RegistryError, denied, unauthorized
 from services.registry.owners import Owners
+from services.registry.pair import Handler, Pair
+from services.registry.peer import MARK
 from services.registry.pushes import Pushes
 from services.registry.relay import Relay
 from utopia_lib.service import logins
@@ -37,8 +39,9 @@ class Front:
         *,
         private_teams: bool = True,
         folder: str = "",
+        pair: Pair | None = None,
     ) -> None:
-        self._folder = folder
+        self._folder, self._pair = folder, pair
         self._relay, self._owners, self._pushes, self._pullers = relay, owners, pushes, pullers
         self._backup, self._private = backup or {}, private_teams
 
@@ -48,22 +51,32 @@ class Front:
         app.cleanup_ctx.append(self._opened)
         app.router.add_get("/health", self._health)
         if self._folder:
-            app.router.add_post("/lacking", self._lacking)
+            app.router.add_post("/lacking", partial(self._for_agents, self._lacking))
+        for method, path, handler in self._pair.routes() if self._pair else ():
+            app.router.add_route(method, path, partial(self._for_agents, handler))
         app.router.add_route("*", "/{path:.*}", self._answer)
         return app
 
     async def _opened(self, _app: web.Application) -> AsyncIterator[None]:
         yield
         await self._relay.close()
+        if self._pair:
+            await self._pair.close()
 
     async def _health(self, _request: web.Request) -> web.Response:
         well = await self._relay.healthy()
         return web.Response(status=200 if well else 503, text="OK\n" if well else "docker-registry does not answer\n")
 
-    async def _lacking(self, request: web.Request) -> web.Response:
-        """Answer a JSON list of images with those that cannot be pulled."""
+    async def _for_agents(self, handler: Handler, request: web.Request) -> web.StreamResponse:
         if not logins.allowed(request.headers.get("Authorization", ""), self._pullers):
             return unauthorized("this needs the login of the agents").response()
+        try:
+            return await handler(request)
+        except RegistryError as error:
+            return error.response()
+
+    async def _lacking(self, request: web.Request) -> web.Response:
+        """Answer a JSON list of images with those that this registry's own storage lacks."""
         try:
             images = await request.json()
         except (ValueError, RecursionError):
@@ -83,12 +96,15 @@ class Front:
                 query = private.checked(person, request)
                 if request.path == private.CATALOGUE:
                     return await private.catalogue(person, request, self._relay)
+            is_peer, answer = person is AGENT and MARK in request.headers, self._relay.answer
+            if self._pair and not is_peer:
+                answer = partial(self._pair.answer, is_restore=person is BACKUP)
             async with watching(partial(self._check_again, request, person)):
-                if rights.pushes(request.method, request.path):
+                if rights.pushes(request.method, request.path) and not is_peer:
                     async with self._pushes.request():
-                        response = await self._relay.answer(request, query)
+                        response = await answer(request, query)
                 else:
-                    response = await self._relay.answer(request, query)
+                    response = await answer(request, query)
         except RegistryError as error:
             return error.response()
         if request.method not in rights.READING and "/manifests/" in request.path and response.status < 300:

@@ -28,6 +28,8 @@ class Settings:
     offers: dict[str, str] = field(default_factory=dict)  # images that are always here: NAME:TAG -> file
     backup_login_file: str | None = None  # user:password of the backup service, which may push for every team
     private_teams: bool = True  # people and CI tokens pull only the images of their teams, and base/
+    peer: str | None = None  # URL of the other registry
+    peer_ca_file: str = ""  # verifies it
 
 
 def load(path: str | Path) -> Settings:

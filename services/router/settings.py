@@ -26,6 +26,7 @@ class FixedRoute:
 
     `servers`: name in the certificate -> address:port, always over TLS. `ca`: the file that verifies them.
     `url`: where requests without TLS are redirected to. `health`: path that answers 200 while a server is healthy.
+    `one_at_a_time`: all requests go to the first healthy server by name, so all edges choose the same one.
     """
 
     hosts: tuple[str, ...]
@@ -33,6 +34,7 @@ class FixedRoute:
     ca: str
     url: str
     health: str
+    one_at_a_time: bool = False
 
 
 @dataclass(frozen=True)

@@ -14,8 +14,8 @@ import ipaddress
 import re
 import socket
 import ssl
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
-from contextlib import asynccontextmanager
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
+from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
@@ -142,16 +142,21 @@ async def look_up(settings: Settings, images: Iterable[str]) -> dict[str, Lookup
 
 
 async def is_lost(settings: Settings, image: str) -> bool:
-    """Return whether the platform's registry reports that it lacks the image or a layer. An older one does not."""
-    if not (is_own(settings, image) and is_queried(settings, image)):
+    """Return whether each of the platform's registries reports that it lacks the image or a layer."""
+    if not (is_own(settings, image) and settings.images):
         return False
     base, headers, tls, _ = await _way(settings, ImageName.of(image))
-    url = URL(base).with_path("/lacking")
-    try:
-        answer = await http.request("POST", url, SECONDS, json=[image], headers=headers, tls=tls)
-        return answer.status == 200 and answer.json() == [image]
-    except http.RequestError:
-        return False  # `bootstrap status` reports a registry that does not answer
+
+    async def lacks(url: str) -> bool:
+        try:
+            place = URL(url).with_path("/lacking")
+            answer = await http.request("POST", place, SECONDS, json=[image], headers=headers, tls=tls)
+            return answer.status == 200 and answer.json() == [image]
+        except http.RequestError:
+            return False  # `bootstrap status` reports a registry that does not answer
+
+    others = [url for url in settings.images.urls if not base.startswith(f"{url}/")]
+    return await lacks(base) and all([await lacks(url) for url in others])
 
 
 def _client(*, is_trusted: bool) -> http.Client:
@@ -204,10 +209,30 @@ async def _way(settings: Settings, name: ImageName) -> tuple[str, dict[str, str]
     own, headers = settings.images if is_own(settings, str(name)) else None, {"Accept": ACCEPTED}
     if own and own.login_file:
         headers |= http.login(*logins.load_first(own.login_file, "images.login_file"))
-    url = f"{own.urls[0] if own and own.urls else base}/v2/{path}"
     access = Access() if own else await _access(settings, name)
     tls = trust.system_and(access.ca) if access.ca else trust.context(own.ca if own else "")
-    return url, headers, tls, access
+    if own and own.urls:
+        base = await _serving(own.urls, tls)
+    return f"{base}/v2/{path}", headers, tls, access
+
+
+async def _serving(urls: Sequence[str], tls: ssl.SSLContext) -> str:
+    """Return the one of the platform's registries that answers first. Each also serves the other's images."""
+
+    async def asked(url: str) -> str:
+        await http.request("GET", f"{url}/health", SECONDS, tls=tls, check=True)
+        return url
+
+    tasks = [asyncio.create_task(asked(url)) for url in urls] if urls[1:] else []
+    try:
+        for answer in asyncio.as_completed(tasks):
+            with suppress(http.RequestError):
+                return await answer
+        return urls[0]  # its own answer shows the reason
+    finally:
+        for task in tasks:
+            task.cancel()
+        await asyncio.gather(*tasks, return_exceptions=True)
 
 
 async def _access(settings: Settings, name: ImageName) -> Access:

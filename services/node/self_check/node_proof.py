@@ -31,6 +31,7 @@ import agent_steps
 import node_load
 import node_pending
 import node_steps
+import registry_detour
 from node_steps import ERRORS, SLOWNESS, Findings, Settings
 
 ROUND_SECONDS = (87, 93)  # a range, so that agents do not call the registry together
@@ -193,6 +194,8 @@ def main(file: str, work_dir: str = "") -> None:
     server = Server(file, prover, work_dir)
     threading.Thread(target=server.meter.run, args=(node_load.SECONDS * SLOWNESS,), daemon=True).start()
     threading.Thread(target=server.serve_forever, args=(60,), daemon=True).start()
+    if (settings := Settings.read(file)).registries:  # its unit names them, so a change restarts the service
+        threading.Thread(target=registry_detour.run, args=(settings,), daemon=True).start()
     if systemd := os.environ.pop("NOTIFY_SOCKET", ""):  # its start ends when the port is open
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as connection:
             connection.sendto(b"READY=1", systemd)

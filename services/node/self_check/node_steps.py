@@ -33,6 +33,7 @@ class Settings:
     archive: str = ""
     root: str = "/"
     encrypted: bool = False
+    registries: list[str] = field(default_factory=list)  # their addresses, if there are two
 
     @classmethod
     def read(cls, path: str) -> "Settings":
@@ -90,6 +91,11 @@ def stores(settings: Settings) -> dict[str, object]:
             record = json.loads(file.read_bytes())
             found[file.stem] = {"damage": record["damage"], "repair": record["repair"]}
     return found
+
+
+def node_count(settings: Settings) -> int:
+    """Return about how many nodes the environment has."""
+    return len(_rows(settings.path("/etc/utopia/hosts")))
 
 
 def call(program: Path, *words: str) -> None:

@@ -7,6 +7,7 @@ import json
 import ssl
 import threading
 from collections.abc import Iterator
+from contextlib import ExitStack, closing
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -92,12 +93,12 @@ def make_site(make_edge, marathon, tmp_path):
     """Return a function that starts an edge with one fixed route. The edge has never reached Marathon."""
     marathon.stop()
 
-    def make(servers: dict[str, str], ca: str) -> tuple[Any, int]:
+    def make(servers: dict[str, str], ca: str, **more: Any) -> tuple[Any, int]:
         folder, port = tmp_path / "certificates", free_port()
         folder.mkdir()
         (folder / "edge.pem").write_bytes(certificate(SITE))
         route = {"hosts": [SITE], "servers": servers, "ca": ca, "url": f"https://{SITE}:{port}", "health": "/health"}
-        edge = make_edge(certificates_dir=str(folder), https_port=port, fixed_routes={"console": route}).start()
+        edge = make_edge(certificates_dir=str(folder), https_port=port, fixed_routes={"console": route | more}).start()
         until(lambda: listens(port), "no TLS")
         return edge, port
 
@@ -122,6 +123,37 @@ def test_streams_and_uploads_pass_while_marathon_is_away(make_site, console):
     connection.close()
     plain = edge.get(SITE, "/v1?x=1")
     assert (plain.status, plain.headers["location"]) == (308, f"https://{SITE}:{port}/v1?x=1")
+
+
+def test_one_server_at_a_time_gets_all_requests(make_site, tmp_path):
+    class Named(Console):
+        def _line(self, _document: Any) -> None:
+            super()._line(self.server.name)
+
+    servers, ca = {}, tmp_path / "ca.pem"
+    with ExitStack() as stack:
+        for name in ("b.example", "a.example"):
+            (tmp_path / name).write_bytes(certificate(name))
+            servers[name] = server = stack.enter_context(ThreadingHTTPServer((HOST, 0), Named))
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(tmp_path / name)
+            server.socket, server.name = context.wrap_socket(server.socket, server_side=True), name
+            threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+            stack.callback(server.shutdown)
+        ca.write_text("".join((tmp_path / name).read_text() for name in servers))
+        addresses = {name: f"{HOST}:{server.server_port}" for name, server in servers.items()}
+        _, port = make_site(addresses, str(ca), one_at_a_time=True)
+
+        def answerer() -> str:
+            with closing(connect(port)) as connection:
+                connection.request("GET", "/", headers={"Host": SITE})
+                return json.load(connection.getresponse())
+
+        until(lambda: status(port) == 200 and answerer() == "a.example", "the first server does not answer")
+        assert {answerer() for _ in range(10)} == {"a.example"}
+        servers["a.example"].shutdown()
+        servers["a.example"].server_close()
+        assert {answerer() for _ in range(10)} == {"b.example"}
 
 
 def test_a_server_with_another_name_in_its_certificate_gets_no_request(make_site, console):

@@ -15,6 +15,7 @@ OWN = [
     "ff02::1 ip6-allnodes",
     "10.0.0.1\tn1.corp n1",
     "10.9.0.2 n1x",
+    "10.0.0.1 registry.lab images.corp",
 ]
 
 
@@ -25,7 +26,7 @@ def written(load, tmp_path):
 
     def write(text, nodes=2):
         hosts = [{"name": f"n{n}", "address": f"10.0.0.{n}"} for n in range(1, nodes + 1)]
-        module.__pillar__.update(domain="lab", registry={"host": "registry.lab", "address": "10.0.0.1"})
+        module.__pillar__.update(domain="lab", registry={"host": "registry.lab", "addresses": ["10.0.0.1", "10.0.0.2"]})
         module.__salt__.update({"peers.read": lambda: {"hosts": hosts}, "hosts_file.others": module.others})
         module.FILE.write_text(text)
         return TEMPLATE.render(pillar=module.__pillar__, salt=module.__salt__, shared=True)
@@ -42,6 +43,10 @@ def test_own_lines_survive_anywhere_and_removed_nodes_go(written):
         result = written("\n".join(lines))
         assert result == written("") + "".join(f"{line}\n" for line in lines if line in OWN)
         assert written(result) == result
+
+
+def test_the_name_of_the_registry_leads_to_both(written):
+    assert "10.0.0.1 registry.lab\n10.0.0.2 registry.lab\n" in written("")
 
 
 def test_a_line_that_misleads_keeps_its_other_names(written):
