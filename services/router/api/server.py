@@ -64,8 +64,8 @@ def application(router: Router) -> web.Application:
 
 
 @web.middleware
-async def errors(request: web.Request, handler: Handler) -> web.StreamResponse:
-    """Answer errors of a request as text."""
+async def errors(request: web.Request, handler: Handler) -> web.StreamResponse:  # noqa: PLR0911 - one for each kind
+    """Turn errors of a request into answers."""
     try:
         return await handler(request)
     except Denied as error:
@@ -79,6 +79,8 @@ async def errors(request: web.Request, handler: Handler) -> web.StreamResponse:
         return web.Response(status=400, text=str(error))
     except web.RequestPayloadError as error:
         return web.Response(status=400, text=f"the body cannot be read: {error}")
+    except RuntimeSocketError as error:
+        return _json({"message": f"HAProxy does not answer: {error}"}, status=503)
 
 
 async def status(_request: web.Request) -> web.Response:
@@ -163,10 +165,7 @@ async def routes(request: web.Request) -> web.Response:
 
 async def _requests(request: web.Request) -> web.Response:
     """Return how many requests each backend of each application got since HAProxy's last reload."""
-    try:
-        worker, apps = await request.app[ROUTER].controller.requests()
-    except RuntimeSocketError as error:
-        return _json({"message": f"HAProxy does not answer: {error}"}, status=503)
+    worker, apps = await request.app[ROUTER].controller.requests()
     totals, failed = (
         {app: {name: pair[index] for name, pair in backends.items()} for app, backends in apps.items()}
         for index in (0, 1)
@@ -176,10 +175,7 @@ async def _requests(request: web.Request) -> web.Response:
 
 async def unreached(request: web.Request) -> web.Response:
     """Return the tasks that should serve but fail HAProxy's check, by application."""
-    try:
-        found = await request.app[ROUTER].controller.unreached()
-    except RuntimeSocketError as error:
-        return _json({"message": f"HAProxy does not answer: {error}"}, status=503)
+    found = await request.app[ROUTER].controller.unreached()
     answer: dict[str, list[dict[str, str]]] = {}
     for app, server, reason in dict.fromkeys(found):  # a task can be in several backends
         entry = {"task": server.task, "address": f"{server.address}:{server.port}", "reason": reason}
@@ -192,10 +188,7 @@ async def _canary(request: web.Request) -> web.Response:
     app, release = request.query.get("app"), request.query.get("release")
     if not app or release is None:
         raise RequestError("the query needs app and release, for example ?app=/shop/cart&release=7")
-    try:
-        found = await request.app[ROUTER].controller.counted(app_id(app), release)
-    except RuntimeSocketError as error:
-        return _json({"message": f"HAProxy does not answer: {error}"}, status=503)
+    found = await request.app[ROUTER].controller.counted(app_id(app), release)
     return _json(found.document()) if found else _json({"message": "HAProxy does not have this canary"}, status=404)
 
 

@@ -74,10 +74,6 @@ class Change:
     steps: list[Step] = field(default_factory=list)
     reload: list[str] = field(default_factory=list)
 
-    @property
-    def is_empty(self) -> bool:
-        return not self.steps and not self.reload
-
 
 def change(layout: Layout, wanted: Wanted, certificates: str = "") -> Change:
     """Return the steps from the layout to what is wanted. New servers come first, then maps; old servers leave last."""

@@ -6,7 +6,7 @@ import asyncio
 import logging
 import math
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 
 from services.router.haproxy import certificates, files, runtime
@@ -163,7 +163,9 @@ class Served:
     def _replace_files(self) -> None:
         self.write()
         certificates.remove_lists(str(self._maps), self.fingerprint)
-        _remove(path for path in self._folder.iterdir() if str(path) not in self._entries)
+        for path in list(self._folder.iterdir()):
+            if str(path) not in self._entries:
+                path.unlink(missing_ok=True)
 
     @property
     def _list(self) -> Path:
@@ -172,8 +174,3 @@ class Served:
 
 def _is_large(entry: Entry) -> bool:
     return max(len(entry.pem), len(entry.filters)) > runtime.MAX_COMMAND
-
-
-def _remove(paths: Iterable[Path]) -> None:
-    for path in list(paths):
-        path.unlink(missing_ok=True)

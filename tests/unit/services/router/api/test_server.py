@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import pytest
 from aiohttp.test_utils import TestClient, TestServer
@@ -60,5 +61,20 @@ def test_a_body_past_a_limit_gets_its_cause(path, value, cause):
             answer = await client.post(path, data=f'{{"id":"a","pem":"a","by":{value}}}')
             assert answer.status == 400
             assert cause in await answer.text()
+
+    asyncio.run(play())
+
+
+@pytest.mark.parametrize("path", ["/api/requests", "/api/unreached", "/api/canary?app=/shop/cart&release=7"])
+def test_a_question_to_a_silent_haproxy_gets_503(path):
+    silent = AsyncMock(side_effect=server.RuntimeSocketError("it is being reloaded"))
+    controller = SimpleNamespace(requests=silent, unreached=silent, counted=silent)
+    router = SimpleNamespace(settings=settings.parse({"marathon_endpoints": "http://x:1"}), controller=controller)
+
+    async def play():
+        async with TestClient(TestServer(server.application(router))) as client:
+            answer = await client.get(path)
+            assert answer.status == 503
+            assert await answer.json() == {"message": "HAProxy does not answer: it is being reloaded"}
 
     asyncio.run(play())

@@ -59,7 +59,7 @@ def expected(want):
 
 def test_nothing_changed_is_nothing_to_do():
     want = wanted({"a": 2, "b": 0})
-    assert steps.change(steps.fresh(want, None, **SPARE), want).is_empty
+    assert steps.change(steps.fresh(want, None, **SPARE), want) == steps.Change()
 
 
 def test_a_new_instance_takes_a_free_slot_before_an_old_one_leaves():
@@ -179,7 +179,7 @@ def test_any_sequence_of_changes_ends_at_what_is_wanted(sequence):
         if take(layout, want):
             layout = steps.fresh(want, layout, **SPARE)
         assert serving(layout) == expected(want)
-        assert steps.change(copy.deepcopy(layout), want).is_empty
+        assert steps.change(copy.deepcopy(layout), want) == steps.Change()
         servers = [slot.server for one in layout.sections.values() for slot in one.slots if slot.state == "ready"]
         assert len(servers) == len(set(servers))
         if free:
