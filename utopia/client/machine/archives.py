@@ -12,9 +12,9 @@ from utopia.client.machine import docker
 
 
 @contextmanager
-def of(container: str, folder: str) -> Iterator[tarfile.TarFile | None]:
+def of(container: str, folder: str, *options: str) -> Iterator[tarfile.TarFile | None]:
     """Yield the folder as a stream, which need not be read to its end. None: the container lacks the path."""
-    command = [docker.program(), "cp", f"{container}:{folder}", "-"]
+    command = [docker.program(), "cp", *options, f"{container}:{folder}", "-"]
     with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as copy:
         try:
             has_output = isinstance(copy.stdout, BufferedReader) and copy.stdout.peek(1)

@@ -186,16 +186,12 @@ def ports_in(table: str) -> tuple[list[int], list[int]] | None:
 
 def volumes(image: str) -> list[str]:
     """Return the folders that the image names with VOLUME."""
-    return sorted({f"/{folder.strip('/')}" for folder in _config(image).get("Volumes") or {}})
-
-
-def _config(image: str) -> dict[str, Any]:
-    return image_settings.of(image).config
+    return sorted({f"/{folder.strip('/')}" for folder in image_settings.of(image).config.get("Volumes") or {}})
 
 
 def exposed(image: str) -> list[int]:
     """Return the ports that the image names with EXPOSE."""
-    config = _config(image)
+    config = image_settings.of(image).config
     return sorted(int(port.partition("/")[0]) for port in config.get("ExposedPorts") or {} if port.endswith("/tcp"))
 
 

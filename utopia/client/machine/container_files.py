@@ -33,7 +33,7 @@ def copy(container: str, files: Mapping[str, bytes], access: Mapping[str, Access
                 _add(archive, folder, ids[wanted.owner], 0o755)
             _add(archive, path, ids[wanted.owner], int(wanted.mode, 8), content)
     as_written = ["--archive=false"] if owners and docker.is_podman() else []
-    docker.send(["cp", *as_written, "-", f"{container}:/"], buffer.getvalue(), what="a file cannot be copied")
+    docker.pipe(["cp", *as_written, "-", f"{container}:/"], pieces=[buffer.getvalue()], what="a file cannot be copied")
 
 
 def copy_tree(container: str, source: Path, target: str) -> None:
@@ -50,10 +50,10 @@ def copy_tree(container: str, source: Path, target: str) -> None:
         unpack(container, buffer, f"{source} cannot be copied")
 
 
-def unpack(container: str, archive: IO[bytes], what: str) -> None:
-    """Unpack an archive at the top of the container, with its owners. Raise UtopiaError with `what`."""
+def unpack(container: str, archive: IO[bytes], what: str, folder: str = "/") -> None:
+    """Unpack an archive in a folder of the container, with its owners. Raise UtopiaError with `what`."""
     archive.seek(0)
-    words = ["cp", *(["--archive=false"] if docker.is_podman() else []), "-", f"{container}:/"]
+    words = ["cp", *(["--archive=false"] if docker.is_podman() else []), "-", f"{container}:{folder}"]
     docker.pipe(words, pieces=iter(lambda: archive.read(1 << 20), b""), what=what)
 
 

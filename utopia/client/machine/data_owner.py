@@ -60,7 +60,5 @@ def _change_owner(container: str, folder: str, ids: tuple[int, int]) -> None:
                 (entry.uid, entry.gid), entry.uname, entry.gname, entry.pax_headers = ids, "", "", {}
                 entry.mode |= 0 if "/" in entry.name else 0o700
                 changed.addfile(entry, archive.extractfile(entry) if archive and entry.isfile() else None)
-        buffer.seek(0)
-        words = ["cp", *(["--archive=false"] if docker.is_podman() else []), "-"]
-        target, pieces = f"{container}:{PurePosixPath(folder).parent}", iter(lambda: buffer.read(1 << 20), b"")
-        docker.pipe([*words, target], pieces=pieces, what=f"the `data` folder {folder} cannot be prepared")
+        what = f"the `data` folder {folder} cannot be prepared"
+        container_files.unpack(container, buffer, what, str(PurePosixPath(folder).parent))

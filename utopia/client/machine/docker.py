@@ -73,11 +73,6 @@ def attempt(
     return result
 
 
-def send(words: Sequence[str], data: bytes, *, what: str) -> None:
-    """Run `docker WORDS` with this standard input."""
-    pipe(words, pieces=[data], what=what)
-
-
 def pipe(words: Sequence[str], *, pieces: Iterable[bytes] = (), output: IO[bytes] | None = None, what: str) -> None:
     """Run `docker WORDS` with an input or an output that may be too large for memory."""
     with tempfile.TemporaryFile() as log:

@@ -8,6 +8,7 @@ import os
 import posixpath
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from io import BufferedReader
 from pathlib import Path
 from tarfile import TarFile
 from typing import IO, NamedTuple, cast
@@ -68,7 +69,7 @@ def candidates(build: Recipe, also: Sequence[str] = ()) -> Iterator[Private]:
         # The builder cannot copy a file that this user cannot read.
         if _admitting(build, name) and os.access(path, os.R_OK) and (size := path.stat().st_size) >= _FEWEST_BYTES:
             with path.open("rb") as file:
-                digest = _digest(file)
+                digest = hashlib.file_digest(file, "sha256").digest()
             yield Private(name, size, digest, frozenset(local_files.secret_lines(build.context, name)))
 
 
@@ -95,20 +96,13 @@ def _copies(layer: IO[bytes], wanted: Sequence[Private]) -> Iterator[tuple[str, 
         for member in (each for each in archive if each.isreg()):
             same, namesakes = by_size.get(member.size, []), by_name.get(posixpath.basename(member.name), [])
             if same or namesakes:
-                file = cast("IO[bytes]", archive.extractfile(member))
+                file = cast("BufferedReader", archive.extractfile(member))
                 lines = secret_files.lines(file.read(reading_files.MOST_BYTES)) if namesakes else set()
                 file.seek(0)
-                digest = _digest(file)
+                digest = hashlib.file_digest(file, "sha256").digest()
                 found = [each for each in same if each.digest == digest]
                 found += [each for each in namesakes if each.lines & lines]
                 yield from ((each.name, posixpath.normpath(f"/{member.name}")) for each in found)
-
-
-def _digest(file: IO[bytes]) -> bytes:
-    digest = hashlib.sha256()
-    while piece := file.read(1 << 20):
-        digest.update(piece)
-    return digest.digest()
 
 
 def _refusal(build: Recipe, found: dict[str, str], also: Sequence[str]) -> UtopiaError:

@@ -18,6 +18,7 @@ from utopia.client.console.registry import Repository
 from utopia.client.machine import docker, recipe
 from utopia.client.machine.docker import Show, silent
 from utopia.client.machine.transfer import choice, pulling, pushing
+from utopia_lib.base import atomic
 from utopia_lib.base.errors import Exit, UtopiaError
 from utopia_lib.console.environments import Environment
 from utopia_lib.model.definition import Build
@@ -53,11 +54,10 @@ class Registry:
         """
         secret = base64.b64encode(f"{self.user}:{self.token}".encode()).decode()
         with tempfile.TemporaryDirectory(prefix="utopia-") as folder:
-            descriptor = os.open(Path(folder, "config.json"), os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
-            with os.fdopen(descriptor, "w", encoding="utf-8") as stream:
-                json.dump({"auths": {self.address: {"auth": secret}}}, stream)
+            file = Path(folder, "config.json")
+            atomic.write(file, json.dumps({"auths": {self.address: {"auth": secret}}}), durable=False)
             if docker.is_podman():
-                yield {"REGISTRY_AUTH_FILE": str(Path(folder, "config.json"))}
+                yield {"REGISTRY_AUTH_FILE": str(file)}
             else:
                 yield {"DOCKER_CONFIG": folder, "DOCKER_HOST": _engine()}
 
@@ -185,8 +185,4 @@ def _engine() -> str:
 
 def tagged(image: str, tag: str) -> str:
     """Return the image with another tag, if one is given."""
-    if not tag:
-        return image
-    name = image.partition("@")[0]
-    repository, colon, old = name.rpartition(":")
-    return f"{name if not colon or '/' in old else repository}:{tag}"
+    return f"{ImageName.of(image).repository}:{tag}" if tag else image

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import posixpath
 import re
-import subprocess
 import tarfile
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from functools import cache, partial
 from typing import NamedTuple
 
-from utopia.client.machine import docker
+from utopia.client.machine import archives, docker
 from utopia_lib.model.container_files.hidden import printable
 
 _NOT_STARTED = (126, 127)  # the statuses of shells and of the init process
@@ -115,14 +115,8 @@ def _of_file(path: str, file: File, find: Find, *, is_denied: bool) -> Iterator[
 
 def _read(container: str, path: str) -> File | None:
     """Read only the start, because a program can be large. An ended container runs no command."""
-    words = [docker.program(), "cp", "--follow-link", f"{container}:{path}", "-"]
-    with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
-        try:
-            with tarfile.open(fileobj=process.stdout, mode="r|") as archive:
-                entry = archive.next()
-                content = archive.extractfile(entry) if entry and entry.isfile() else None
-                return File(entry.mode & 0o777, content.read(_START) if content else None) if entry else None
-        except tarfile.ReadError:  # no archive comes for a missing file
-            return None
-        finally:
-            process.kill()
+    with suppress(tarfile.ReadError), archives.of(container, path, "--follow-link") as archive:
+        if archive and (entry := archive.next()):
+            content = archive.extractfile(entry) if entry.isfile() else None
+            return File(entry.mode & 0o777, content.read(_START) if content else None)
+    return None

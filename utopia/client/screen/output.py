@@ -18,7 +18,7 @@ from utopia_lib.base import harmless
 from utopia_lib.base.errors import DeclinedError, UtopiaError
 from utopia_lib.model.target import Target, hints
 
-_RED, _BOLD, _PLAIN = "\x1b[31m", "\x1b[1m", "\x1b[0m"
+_RED, _PLAIN = "\x1b[31m", "\x1b[0m"
 
 
 class Screen:
