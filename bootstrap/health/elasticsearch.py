@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from functools import partial
 from pathlib import Path
 
@@ -61,7 +61,13 @@ def check(view: View) -> list[Health]:
     by_name = {node.name: _member(answers["member", node.name]) for node in nodes}
     disks = next((answer for answer in answers.values() if isinstance(answer, Disks)), None)
     members = [_judge(view, node, by_name[node.name], len(nodes)) for node in nodes]
-    return [*members, _whole(view, by_name, disks), *_room(view, disks, nodes)]
+    found = [*members, _whole(view, by_name, disks)]
+    missing = tuple(name for name, member in by_name.items() if member.why)
+    sizes = {member.nodes for member in by_name.values() if not member.why}
+    if sizes in ({len(nodes)}, {len(nodes) - len(missing)}):  # otherwise, it is unknown which members they have
+        view.witness("Elasticsearch", missing, has_them=sizes == {len(nodes)})
+        found = [replace(each, follows=missing) if each.state == "degraded" else each for each in found]
+    return [*found, *_room(view, disks, nodes)]
 
 
 def _member(answer: Member | Disks | None) -> Member:

@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from bootstrap.health import STOPPED, Health
-from bootstrap.topology.model import BASE_ROLE
+from bootstrap.health import Health
+from bootstrap.health.model import DEAD, STOPPED
 from utopia_lib.model import names
 
 NAMED = 3  # nodes of a group that are named
@@ -26,11 +26,16 @@ class Group:
         return self.entries[0]
 
     @property
+    def is_host(self) -> bool:
+        """Return whether these are dead hosts."""
+        return self.first.detail.startswith((STOPPED, DEAD))
+
+    @property
     def text(self) -> str:
         """Return where it is and what it is. Numbers are those of the first node."""
         first = self.first
         nodes = list(dict.fromkeys(entry.node for entry in self.entries if entry.node))
-        role = "" if first.state == "firing" or first.detail == STOPPED else first.role
+        role = "" if first.state == "firing" or self.is_host else first.role
         where = " on ".join(part for part in (role, some(nodes)) if part)
         if all(entry.detail == first.detail for entry in self.entries):
             return f"{where}: {first.detail}" if where else first.detail
@@ -40,13 +45,10 @@ class Group:
 
 
 def of(found: Iterable[Health]) -> list[Group]:
-    """Return the groups in the order of their first findings. A stopped machine counts once, not once per role."""
-    entries = list(found)
-    stopped = {entry.node for entry in entries if entry.role == BASE_ROLE and entry.detail == STOPPED}
+    """Return the groups in the order of their first findings."""
     groups: dict[tuple[str, ...], list[Health]] = {}
-    for entry in entries:
-        if entry.node not in stopped or entry.role == BASE_ROLE:
-            groups.setdefault((entry.role, entry.state, entry.severity, _shape(entry)), []).append(entry)
+    for entry in found:
+        groups.setdefault((entry.role, entry.state, entry.severity, _shape(entry)), []).append(entry)
     return [Group(tuple(members)) for members in groups.values()]
 
 

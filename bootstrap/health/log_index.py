@@ -11,6 +11,7 @@ from typing import Any
 
 from bootstrap.base import paths
 from bootstrap.health.net import SECONDS, Login, UnansweredError, get
+from bootstrap.ssh import tunnel
 from bootstrap.topology.model import Cluster
 
 ROLE, MEMBERS = "logs", "elasticsearch"
@@ -32,7 +33,7 @@ class LogIndex:
         body = urllib.parse.urlencode({"source": json.dumps(query), "source_content_type": "application/json"})
         path = f"/{INDICES}/_search?ignore_unavailable=true&allow_partial_search_results=true&{body}"
         why = UnansweredError("it has no member")
-        for address in self.addresses:
+        for address in sorted(self.addresses, key=lambda each: bool(tunnel.trouble(each))):  # a dead one costs time
             try:
                 answer = get(address, self.port, path, login=self.login, ca=self.ca, seconds=seconds)
             except UnansweredError as error:

@@ -102,6 +102,9 @@ def check(view: View) -> list[Health]:
         seen = ask(index, seconds=view.seconds)
     except UnansweredError as error:
         return [Health(ROLE, "", "failed", f"the index cannot be queried: {error}", view.converge)]
+    old = [node for node, each in seen.items() if each.age > OLD_SECONDS]
+    if len(old) < len(seen):  # the index takes the lines of others
+        view.witness("the log index", old, has_them=False)
     return [*(_judge(view, node.name, seen.get(node.name)) for node in view.cluster.with_role(ROLE)), _canary(view)]
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor, as_completed
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -14,7 +13,7 @@ from bootstrap.base.events import amount
 from bootstrap.health import exits, recovery
 from bootstrap.health.mesos import read
 from bootstrap.health.model import Health, State, View
-from bootstrap.health.net import Login, UnansweredError, gather
+from bootstrap.health.net import Login, UnansweredError, first, gather
 from bootstrap.health.tls import ca_of
 from bootstrap.topology.model import Node
 
@@ -94,11 +93,11 @@ def first_answer(view: View, path: str) -> dict[str, Any]:
     if login is None or not (nodes := cluster.with_role(ROLE)):
         return {}
     port, ca = cluster.port(ROLE, "http"), ca_of(cluster, ROLE, "http")
-    pool = ThreadPoolExecutor(len(nodes))
-    asked = [pool.submit(read, str(node.address), port, path, login, ca=ca, seconds=view.seconds) for node in nodes]
-    pool.shutdown(wait=False)
-    answered = (each for each in as_completed(asked) if not isinstance(each.exception(), UnansweredError))
-    return next((each.result() for each in answered), {})
+    try:
+        jobs = [partial(read, str(node.address), port, path, login, ca=ca, seconds=view.seconds) for node in nodes]
+        return dict(first(jobs))
+    except UnansweredError:
+        return {}
 
 
 def check(view: View) -> list[Health]:
@@ -144,7 +143,8 @@ def _judge(view: View, node: Node, instance: Instance, own: str) -> Health:
 
 def _whole(view: View, instances: Mapping[str, Instance], nodes: Mapping[str, Node], login: Login) -> Health:
     leaders = sorted({instance.leader for instance in instances.values() if instance.leader})
-    answering = sum(not instance.why for instance in instances.values())
+    missing = tuple(name for name, instance in instances.items() if instance.why)
+    answering = len(instances) - len(missing)
     if len(leaders) != 1:
         text = f"more than one leader: {', '.join(leaders)}" if leaders else f"no leader ({_of(answering, instances)})"
         return Health(ROLE, "", "failed", text, view.converge)
@@ -163,8 +163,8 @@ def _whole(view: View, instances: Mapping[str, Instance], nodes: Mapping[str, No
     state: State = "ok" if answering == len(instances) else "degraded"
     if done.oldest > OLD_SECONDS:
         text += f", the oldest for {done.oldest / 60:.0f} minutes: it waits for resources or for healthy instances"
-        state = "degraded"
-    return Health(ROLE, "", state, text, "" if state == "ok" else view.converge)
+        state, missing = "degraded", ()
+    return Health(ROLE, "", state, text, "" if state == "ok" else view.converge, follows=missing)
 
 
 def _of(answering: int, instances: Mapping[str, Any] | Sequence[Any]) -> str:

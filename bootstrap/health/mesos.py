@@ -90,7 +90,7 @@ def check(view: View) -> list[Health]:
     quorum = len(masters) // 2 + 1
     found = [_judge(view, node, answers[node.name], quorum) for node in masters]
     leaders = [name for name, master in answers.items() if master.elected]
-    found.append(_leadership(view, leaders, sum(not master.why for master in answers.values()), len(masters)))
+    found.append(_leadership(view, leaders, tuple(name for name in answers if answers[name].why), len(masters)))
     agents = answers[leaders[0]].agents if len(leaders) == 1 else None
     return found + (_unled(view) if agents is None else _agents(view, agents))
 
@@ -107,13 +107,15 @@ def _judge(view: View, node: Node, master: Master, quorum: int) -> Health:
     return Health(MASTER, node.name, "ok", mode)
 
 
-def _leadership(view: View, leaders: list[str], answering: int, masters: int) -> Health:
+def _leadership(view: View, leaders: list[str], missing: tuple[str, ...], masters: int) -> Health:
+    answering = masters - len(missing)
     if not leaders:
         return Health(MASTER, "", "failed", f"no leader ({answering} of {masters} masters answer)", view.converge)
     if len(leaders) > 1:
         return Health(MASTER, "", "failed", f"more than one leader: {', '.join(leaders)}", view.converge)
     state: State = "ok" if answering == masters else "degraded"
-    return Health(MASTER, "", state, f"leader {leaders[0]}, {answering} of {masters} masters answer", view.converge)
+    text = f"leader {leaders[0]}, {answering} of {masters} masters answer"
+    return Health(MASTER, "", state, text, view.converge, follows=missing)
 
 
 def _agents(view: View, slaves: dict[str, Any]) -> list[Health]:
@@ -126,6 +128,7 @@ def _agents(view: View, slaves: dict[str, Any]) -> list[Health]:
     closed = _closed(view, [address for address in known if address not in active])
     found = []
     for address, name in known.items():
+        view.witness("Mesos", [name], has_them=address in active)
         if address in active:
             found.append(Health(AGENT, name, "ok", _use(active[address])))
             continue

@@ -1,6 +1,6 @@
 """Define the input of a check, and its findings."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
@@ -14,14 +14,17 @@ from bootstrap.topology.model import Cluster
 from utopia_lib.messages.host_report import HostReport
 
 # `unasked`: unknown, because it cannot be queried from outside. `firing`: an alert, or a warning.
-# `unknown`: it should be known, but this computer gets no answer.
-State = Literal["ok", "degraded", "failed", "unasked", "firing", "unknown"]
-STOPPED = "its machine does not run"  # replaces the detail of every finding about such a node
+# `unknown`: it should be known, but this computer gets no answer. `affected`: an effect of a dead host.
+State = Literal["ok", "degraded", "failed", "unasked", "firing", "unknown", "affected"]
+STOPPED, DEAD = "its machine does not run", "it is dead or cut off"  # how the only finding about such a node starts
 
 
 @dataclass(frozen=True, slots=True)
 class Health:
-    """One finding. `node` is "" if it is about the whole role. `next_step` is a command. Alerts have a `severity`."""
+    """One finding. `node` is "" if it is about the whole role. `next_step` is a command. Alerts have a `severity`.
+
+    `follows`: nodes or applications (TEAM/NAME) whose loss alone would explain it.
+    """
 
     role: str
     node: str
@@ -29,6 +32,7 @@ class Health:
     detail: str
     next_step: str = ""
     severity: str = ""
+    follows: tuple[str, ...] = field(default=(), compare=False)
 
     @property
     def wrong(self) -> bool:
@@ -42,6 +46,7 @@ class View:
 
     `logins`: name of a secret -> the operator's login with it, if the secret exists.
     `hosts`: what the nodes report about themselves. The check of `base` fills it, so each node is queried once.
+    `witnesses`: node -> another service -> whether that still has the node. The checks fill it.
     """
 
     cluster: Cluster
@@ -49,9 +54,15 @@ class View:
     seconds: float = SECONDS
     logins: Mapping[str, Login] = field(default_factory=dict)
     hosts: dict[str, HostReport] = field(default_factory=dict, compare=False, repr=False)
+    witnesses: dict[str, dict[str, bool]] = field(default_factory=dict, compare=False, repr=False)
 
     def __post_init__(self) -> None:
         routes.use(self.cluster)
+
+    def witness(self, service: str, nodes: Iterable[str], *, has_them: bool) -> None:
+        """Record whether a service on other hosts still has these nodes."""
+        for node in nodes:
+            self.witnesses.setdefault(node, {})[service] = has_them
 
     def journal(self, node: str, unit: str) -> str:
         """Return the command that shows the log of a unit."""

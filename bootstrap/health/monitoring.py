@@ -20,6 +20,8 @@ def check(view: View) -> list[Health]:
         up = alerts.query(view, 'up{job="utopia"}', seconds=view.seconds / 2) if alerts.present(view) else {}
     except UnansweredError:
         up = {}
+    for name, answers in up.items():
+        view.witness("Prometheus", [name], has_them=bool(answers))
     silent = [node for node in nodes if up.get(node.name) != 1]
     port = view.cluster.port(ROLE, "exporter")
     found = open_ports([(str(node.address), port) for node in silent], seconds=view.seconds / 2)

@@ -9,7 +9,7 @@ import resource
 import ssl
 import threading
 import time
-from collections.abc import Callable, Hashable, Iterable, Mapping
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -166,6 +166,26 @@ def gather(jobs: Mapping[Key, Callable[[], Value]], seconds: float) -> dict[Key,
         results[key] = value
         missing -= 1
     return results
+
+
+def first(jobs: Sequence[Callable[[], Value]]) -> Value:
+    """Run one job or more at once, and return the first result. Raise the last UnansweredError if all of them fail."""
+    done: queue.SimpleQueue[tuple[Value] | Exception] = queue.SimpleQueue()
+
+    def work(job: Callable[[], Value]) -> None:
+        try:
+            done.put((job(),))
+        except Exception as error:
+            done.put(error)
+
+    for job in jobs:
+        threading.Thread(target=work, args=(job,), daemon=True).start()
+    outcome = done.get()
+    for _ in jobs[1:]:
+        outcome = done.get() if isinstance(outcome, UnansweredError) else outcome
+    if isinstance(outcome, Exception):
+        raise outcome
+    return outcome[0]
 
 
 def open_ports(

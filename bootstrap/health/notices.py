@@ -5,7 +5,7 @@ from __future__ import annotations
 import shlex
 import time
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
@@ -27,12 +27,13 @@ UNHEARD = "alerts"  # a kind of notice
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """`kind`: one word, such as drain, lock, expiry or reboot. `node` may be ""."""
+    """`kind`: one word, such as drain, lock, expiry or reboot. `node` may be "". `follows`: as in Health."""
 
     kind: str
     node: str
     detail: str
     next_step: str = ""
+    follows: tuple[str, ...] = field(default=(), compare=False)
 
     @property
     def text(self) -> str:
@@ -115,13 +116,15 @@ def _unhealthy(view: View) -> list[Notice]:
     if not (down := sorted(apps)):
         return []
     steps = (f"utopia why -a {name.partition('.')[0]}" for name in down if name.count("/") == 1)
-    found = [Notice("unhealthy", "", f"no healthy instance of {some(down)}", next(steps, ""))]
+    found = [Notice("unhealthy", "", f"no healthy instance of {some(down)}", next(steps, ""), tuple(down))]
     if detail := outage.find(listed):
         found.append(Notice(outage.NAME, "", detail, found[0].next_step))
     if databases := [name for name in down if DATABASE in (apps[name].get("labels") or {})]:
         restore = f"if its host is lost: utopia database restore {databases[0]} --at latest --to HOST"
         way = restore if view.cluster.with_role(BACKUP_ROLE) else "no backup exists"
-        found.append(Notice("database", "", f"no other host replaces {some(databases, 1)}; {way}"))
+        found.append(
+            Notice("database", "", f"no other host replaces {some(databases, 1)}; {way}", follows=tuple(databases))
+        )
     return found
 
 

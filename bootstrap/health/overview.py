@@ -37,7 +37,8 @@ class Overview:
         below = below[: room // 3]
         room -= len(below)
         rows = self._healthy()
-        short = self._wrapped("ok", ", ".join(role for role, _, _ in rows), 2) if rows else []
+        well = [role for role, _, state in rows if not state.startswith("affected")]
+        short = self._wrapped("ok", ", ".join(well), 2) if well else []
         above = self._attention(room - len(short) - 1)
         above += [""] if above else []
         table = self._table(rows)
@@ -49,11 +50,18 @@ class Overview:
         return [*above, *table, *metrics, *below, *last]
 
     def _attention(self, room: int) -> list[str]:
-        """Return problems, then alerts that are warnings. Long texts are cut before a group is left out."""
+        """Return problems, then alerts that are warnings. Long texts are cut before a group is left out.
+
+        A dead host gets more lines, because its text has commands.
+        """
         warnings = [entry for entry in self._found.found if entry.state == "firing" and not entry.wrong]
         grouped = [*groups.of(self._found.problems), *groups.of(warnings)]
         for most in range(_LINES_PER_PROBLEM, 0, -1):
-            lines = [line for group in grouped for line in self._wrapped(_label(group.first), group.text, most)]
+            lines = [
+                line
+                for group in grouped
+                for line in self._wrapped(_label(group.first), group.text, most**2 if group.is_host else most)
+            ]
             if len(lines) <= room:
                 return lines
         shown = max(1, room - 1)
@@ -119,6 +127,8 @@ def _summary(entries: Sequence[Health]) -> str:
     """Return the finding about the whole role, else the detail that all its nodes share."""
     if all(entry.state == "unasked" for entry in entries):
         return "unasked: not visible from outside"
+    if effects := [entry for entry in entries if entry.state == "affected"]:
+        return f"affected: {min(effects, key=lambda entry: entry.node).detail}"
     whole = [entry.detail for entry in entries if not entry.node]
     details = whole or list({entry.detail for entry in entries})
     return f"ok: {details[0]}" if len(details) == 1 else "ok"

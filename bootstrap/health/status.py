@@ -7,7 +7,7 @@ once more. Machines that the last run found slow get more time. This needs no ro
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from functools import partial
 from typing import Any, NamedTuple
@@ -16,10 +16,10 @@ from bootstrap import health
 from bootstrap.base.errors import ExitStatus, OperatorError
 from bootstrap.base.events import amount
 from bootstrap.health import (
-    STOPPED,
     Health,
     View,
     backup,
+    dead_hosts,
     load,
     notices,
     openings,
@@ -167,14 +167,9 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
         patient = replace(view, seconds=view.seconds * _SECOND_LOOK)
         again = gather({role: partial(checks[role], patient) for role in busy}, seconds * _SECOND_LOOK)
         answers |= {role: answer for role, answer in again.items() if answer is not None}
-    found: list[Health] = []
-    for role, answer in answers.items():
-        late = Health(role, "", "unknown", f"not all of it answered within {seconds:g} s", view.command("verify"))
-        found += [late] if answer is None else answer
-    asked = {(entry.role, entry.node) for entry in found}
-    found += [entry for entry in _unasked(cluster) if (entry.role, entry.node) not in asked]
-    found = unknown.correct(view, found, lost | unknown.unreachable(cluster))
-    found = [_explain(entry, stopped, view) for entry in stores.first(damage, found)] + still_open + _outages(noticed)
+    found = _rows(view, answers, seconds) + _outages(noticed)
+    found, noticed = _with_causes(view, found, noticed, stopped, lost | unknown.unreachable(cluster))
+    found = stores.first(damage, found) + still_open
     if len(stopped) == len(cluster.nodes):
         found = [Health("base", "", "failed", f"none of its {len(stopped)} machines runs", view.converge)]
     order = role_order(cluster)
@@ -192,6 +187,26 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     return Status(cluster.env, tuple(found), spent, metrics, release, cluster.openings, under_way, removal, hosts)
 
 
+def _rows(view: View, answers: Mapping[str, list[Health] | None], seconds: float) -> list[Health]:
+    """Return the findings of the checks, and rows for the roles that were late or cannot be asked."""
+    found: list[Health] = []
+    for role, answer in answers.items():
+        late = Health(role, "", "unknown", f"not all of it answered within {seconds:g} s", view.command("verify"))
+        found += [late] if answer is None else answer
+    asked = {(entry.role, entry.node) for entry in found}
+    return found + [entry for entry in _unasked(view.cluster) if (entry.role, entry.node) not in asked]
+
+
+def _with_causes(
+    view: View, found: list[Health], noticed: list[Notice], stopped: set[str], lost: Mapping[str, OperatorError]
+) -> tuple[list[Health], list[Notice]]:
+    """Name the cause where it is known: a dead host, a loss of SSH, or a certificate that a run replaces."""
+    if dead := stopped | dead_hosts.find(view, found, {*lost, *_without_ssh(found)}):
+        found, noticed = dead_hosts.explained(view, found, noticed, dead, stopped)
+    found = unknown.correct(view, found, {node: error for node, error in lost.items() if node not in dead})
+    return [replace(each, next_step=view.converge) if EXPIRED in each.detail else each for each in found], noticed
+
+
 def _outages(noticed: list[Notice]) -> list[Health]:
     """Return an outage as a problem. It arrives with the notices, because one request serves both."""
     return [
@@ -206,9 +221,13 @@ def _limits(cluster: Cluster, seconds: float) -> tuple[float, float]:
     return SECONDS * factor + surveying, seconds * factor + surveying
 
 
+def _without_ssh(found: Iterable[Health]) -> set[str]:
+    return {entry.node for entry in found if entry.role == "base" and entry.wrong and entry.detail.startswith("SSH")}
+
+
 def _busy(answers: Mapping[str, list[Health] | None], away: set[str]) -> list[str]:
     """Return the roles that were late although their hosts are there. The first look itself keeps a small host busy."""
-    away = away | {entry.node for entry in answers.get("base") or () if entry.wrong and entry.detail.startswith("SSH")}
+    away = away | _without_ssh(answers.get("base") or ())
 
     def is_there(node: str) -> bool:
         return node not in away if node else not away  # any lost host can delay a finding about a whole role
@@ -281,15 +300,6 @@ def role_order(cluster: Cluster) -> Mapping[str, int]:
         return depth[name]
 
     return {name: measure(name) for name in cluster.roles}
-
-
-def _explain(entry: Health, stopped: set[str], view: View) -> Health:
-    """Name the cause where it is known: a stopped machine, or a certificate that a run replaces."""
-    if entry.node in stopped:
-        return Health(entry.role, entry.node, "failed", STOPPED, view.converge)
-    if EXPIRED in entry.detail:
-        return replace(entry, next_step=view.converge)
-    return entry
 
 
 def _unasked(cluster: Cluster) -> list[Health]:

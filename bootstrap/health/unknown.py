@@ -50,7 +50,7 @@ def correct(view: View, found: Sequence[Health], lost: Mapping[str, OperatorErro
             corrected.append(replace(entry, state="unknown", next_step="" if lost else view.command("verify")))
         else:
             corrected.append(entry)
-    return [*nodes, *corrected]
+    return list(dict.fromkeys([*nodes, *corrected]))  # a role with several services has a row for each
 
 
 def _is_silence(entry: Health) -> bool:

@@ -36,6 +36,12 @@ def check(view: View) -> list[Health]:
     found = [_judge(view, node, answers[node.name] or "does not answer in time", len(members)) for node in members]
     serving = {name: answer for name, answer in answers.items() if isinstance(answer, Member)}
     whole = _ensemble(view, serving, len(members))
+    missing = tuple(name for name in answers if name not in serving)
+    synced = next((each.synced_followers for each in serving.values() if each.mode == "leader"), None)
+    if synced in (len(serving) - 1, len(members) - 1):  # otherwise, it is unknown which followers the leader has
+        view.witness("ZooKeeper", missing, has_them=synced == len(members) - 1)
+    if whole.state == "degraded" and (synced is None or synced >= len(serving) - 1):
+        whole = replace(whole, follows=missing)
     if "refuses connections" in answers.values():
         whole = replace(whole, detail=f"{whole.detail}. {WAY_OUT}")
     return [*found, whole, *(_differing(serving) if len(members) > 1 else [])]

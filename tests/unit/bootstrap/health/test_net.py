@@ -44,9 +44,8 @@ def test_a_rejected_certificate_is_called_by_its_fault(tmp_path, days, ours, wor
 
 
 def test_the_remedy_for_an_expired_certificate_is_a_run():
-    found = status._explain(
-        Health("marathon", "a", "failed", net.EXPIRED, "journal"), set(), View(config.load("small"))
-    )
+    rows = [Health("marathon", "a", "failed", net.EXPIRED, "journal")]
+    [found], _ = status._with_causes(View(config.load("small")), rows, [], set(), {})
     assert found.next_step == "bootstrap cluster --env small"
 
 

@@ -44,15 +44,15 @@ def test_a_healthy_role_is_one_row():
 
 def test_equal_problems_are_one_and_come_first():
     late = [Health("logs", node, "degraded", f"newest line {n} s old", f"see {node}") for n, node in enumerate(AGENTS)]
-    off = [Health(role, node, "failed", STOPPED, "start") for role in EVERYWHERE for node in AGENTS[700:]]
-    lines = command.screen(large([*late, *off]), 100, 24)
+    off = [Health("base", node, "failed", STOPPED, "start") for node in AGENTS[700:]]
+    lines = command.screen(large([*late[:700], *off]), 100, 24)
     assert lines[:3] == [
         "failed    agent-701, agent-702 and 298 more: its machine does not run",
         "degraded  logs on agent-1, agent-2 and 698 more, for example: newest line 0 s old",
         "",
     ]
     assert not any(line.startswith("logs") for line in lines)
-    assert lines[-3:] == ["next: start", "next: see agent-1", "prod: 2200 problems (0.5 s)"]
+    assert lines[-3:] == ["next: start", "next: see agent-1", "prod: 1000 problems (0.5 s)"]
 
 
 @pytest.mark.parametrize("seed", range(12))

@@ -275,7 +275,8 @@ def test_machine_that_does_not_run_is_the_reason(tmp_path: Path, monkeypatch: py
     monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path))
     monkeypatch.setattr(status, "missing_machines", lambda cluster: {"control-1"})
     found = status.ask(make_cluster(tmp_path))
-    assert of(list(found.found), "zookeeper", "control-1").detail == "its machine does not run"
+    [row] = (entry for entry in found.found if entry.node == "control-1")
+    assert (row.role, row.detail, row.next_step.split()[1]) == ("base", "its machine does not run", "cluster")
     assert of(list(found.found), "zookeeper", "control-2").detail == "refuses connections"
 
 

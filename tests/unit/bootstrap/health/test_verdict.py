@@ -48,7 +48,7 @@ def test_nothing_contradicts_the_rows(run):
         code, text = run(found, as_json=True)
         document = json.loads(text)
         labels = [each.get("severity", each["state"]) for each in document["found"]]
-        problems = sum(label not in ("ok", "unasked", "warning") for label in labels)
+        problems = sum(label not in ("ok", "unasked", "warning", "affected") for label in labels)
         warnings = labels.count("warning") + sum(each["kind"] == "unhealthy" for each in document["notices"])
         assert (code, document["healthy"]) == (14 if problems else 0, not problems), seed
         assert document["verdict"].startswith(f"{problems} problem" if problems else "healthy"), seed
