@@ -28,11 +28,11 @@ FIRST_ANSWERS = 60.0  # after the start, so that every target has been queried o
 PORTS = ("prometheus", "alertmanager")
 
 
-@pytest.fixture(scope="module")
-def ask(cluster: Cluster, secrets: Secrets) -> Callable[..., Any]:
-    """Return a function that sends GET to one of the services over verified TLS."""
+@pytest.fixture
+def ask(node: Node, cluster: Cluster, secrets: Secrets) -> Callable[..., Any]:
+    """Return a function that sends GET to a service of the node over verified TLS."""
     ca = paths.state_dir(cluster.env) / "ca" / "ca.crt"
-    address = str(cluster.with_role(ROLE)[0].address)
+    address = str(node.address)
     login = Login("operator", secrets.value("prometheus-operator"))
 
     def get_of(service: str, path: str, as_whom: Login | None = login) -> Any:
@@ -48,12 +48,12 @@ def test_login(ask: Callable[..., Any]) -> None:
         assert ask(service, "/-/ready", Login("operator", "wrong")).status == 401
 
 
-def test_targets(ask: Callable[..., Any], cluster: Cluster, made: Plan) -> None:
+def test_targets(ask: Callable[..., Any], node: Node, cluster: Cluster, made: Plan) -> None:
     """Every node of the role table is queried and answers"""
-    jobs = made.node_pillar[cluster.with_role(ROLE)[0].name]["alerts"]["jobs"]
+    jobs = made.node_pillar[node.name]["alerts"]["jobs"]
     wanted = {(job, target["node"]) for job, job_facts in jobs.items() for target in job_facts["targets"]}
-    living = {node.name for node in cluster.nodes}
-    wanted = {(job, node) for job, node in wanted if node in living}
+    living = {each.name for each in cluster.nodes}
+    wanted = {(job, name) for job, name in wanted if name in living}
     path = "/api/v1/query?query=" + urllib.parse.quote("up == 1")
     end = pace.now() + FIRST_ANSWERS
     missing = wanted
@@ -78,11 +78,17 @@ def test_rules(ask: Callable[..., Any]) -> None:
 
 
 @settles
-def test_alertmanager(ask: Callable[..., Any]) -> None:
-    """Alerts reach Alertmanager"""
+def test_alertmanager(ask: Callable[..., Any], cluster: Cluster, made: Plan) -> None:
+    """Alerts reach each Alertmanager, and two of them form a cluster"""
+    servers = len(made.cluster.with_role(ROLE))
     found = ask("prometheus", "/api/v1/alertmanagers").json()["data"]
-    assert (len(found["activeAlertmanagers"]), found["droppedAlertmanagers"]) == (1, [])
-    assert ask("alertmanager", "/api/v2/status").json()["config"]["original"]
+    assert (len(found["activeAlertmanagers"]), found["droppedAlertmanagers"]) == (servers, [])
+    status = ask("alertmanager", "/api/v2/status").json()
+    assert status["config"]["original"]
+    if servers > 1:
+        seen = {peer["address"] for peer in status["cluster"]["peers"]}
+        missing = {f"{each.address}:{cluster.port(ROLE, 'gossip')}" for each in cluster.with_role(ROLE)} - seen
+        assert not missing, f"its cluster lacks {', '.join(sorted(missing))}, so alerts arrive twice"
 
 
 @early

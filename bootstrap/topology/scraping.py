@@ -80,7 +80,10 @@ def of_node(cluster: Cluster, node: Node, secrets: Iterable[str]) -> dict[str, A
 
 
 def of_server(cluster: Cluster, node: Node, exporters: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
-    """Return Prometheus's targets on `node`: job -> path and targets, the number per role, and who logs."""
+    """Return Prometheus's targets on `node`: job -> path and targets, the number per role, and who logs.
+
+    `servers`: node -> address of each node with the role. `hosts`: the other nodes, and what their loss means.
+    """
     if SERVER_ROLE not in node.roles:
         return {}
     own = {each.name: settings for each in cluster.with_role(EXPORTER_ROLE) if (settings := exporters[each.name])}
@@ -90,14 +93,26 @@ def of_server(cluster: Cluster, node: Node, exporters: Mapping[str, Mapping[str,
         if nodes := [each for each, settings in own.items() if name in settings["relays"]]:
             jobs[name] = (f"/{name}", nodes)
     port = cluster.port(EXPORTER_ROLE, "exporter")
+    wanted = {role: len(having) for role in cluster.roles if (having := cluster.with_role(role))}
     return {
         "address": str(node.address),
+        "servers": {each.name: str(each.address) for each in cluster.with_role(SERVER_ROLE)},
+        "gossip_port": cluster.port(SERVER_ROLE, "gossip"),
+        "hosts": {
+            each.name: {
+                "address": f"{each.address}:{port}",
+                "roles": list(each.roles),
+                "stopped": [role for role in each.roles if wanted[role] == 1],
+            }
+            for each in cluster.nodes
+            if each.name in own and each.name != node.name
+        },
         "ports": {name: cluster.port(SERVER_ROLE, name) for name in ("prometheus", "alertmanager")},
         "jobs": {
             job: {"path": path, "targets": [{"node": each, "address": f"{address[each]}:{port}"} for each in nodes]}
             for job, (path, nodes) in jobs.items()
         },
-        "wanted": {role: len(having) for role in cluster.roles if (having := cluster.with_role(role))},
+        "wanted": wanted,
         "watched": [role for role in _COUNTED if (having := cluster.with_role(role)) and _all_in(having, own)],
         "logging": [each.name for each in cluster.with_role(_LOGS_ROLE)],
     }

@@ -4,7 +4,7 @@ shared:
   units: [alertmanager, prometheus-alertmanager]
   folder: /etc/alertmanager
 footprint:
-  paths: ["/etc/alertmanager/{alertmanager.yml,node.crt,node.key,web.yml}", /var/lib/alertmanager]
+  paths: ["/etc/alertmanager/{alertmanager.yml,gossip.yml,node.crt,node.key,web.yml}", /var/lib/alertmanager]
 packages:
   prometheus-alertmanager: {users: [prometheus]}
 free_settings: >-

@@ -25,6 +25,17 @@ require a login for alertmanager:
     - user: prometheus
     - mode: '0600'
     - show_changes: False
+{%- if pillar.alerts.servers | length > 1 %}
+
+require certificates between the alertmanagers:
+  file.managed:
+    - name: /etc/alertmanager/gossip.yml
+    - source: salt://alertmanager/files/gossip.yml
+    - user: prometheus
+    - mode: '0600'
+    - require_in:
+      - units: start alertmanager
+{%- endif %}
 
 configure alertmanager:
   file.managed:

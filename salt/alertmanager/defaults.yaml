@@ -6,7 +6,7 @@ config:
   route:  # which receiver gets an alert, and how often
     receiver: nobody
     group_by: [alertname, node]
-    group_wait: 30s
+    group_wait: 10s
     group_interval: 5m
     repeat_interval: 4h
     routes: []

@@ -12,6 +12,11 @@ mark alertmanager for a restart when it runs with old files:
     - name: alertmanager
     - files:
       - /etc/systemd/system/alertmanager.service
+{%- if pillar.alerts.servers | length > 1 %}
+      # It reads the CA for its peer only at the start.
+      - /etc/alertmanager/gossip.yml
+      - /etc/utopia/ca.crt
+{%- endif %}
 
 start alertmanager:
   units.running:

@@ -5,7 +5,7 @@ shared:
   folder: /etc/prometheus
 footprint:
   paths:
-    - /etc/prometheus/{node.crt,node.key,operator-password,rules.yml,scrape-password,web.yml}
+    - /etc/prometheus/{hosts.json,node.crt,node.key,operator-password,rules.yml,scrape-password,web.yml}
     - /var/lib/prometheus/metrics2
 packages:
   prometheus: {users: [prometheus]}

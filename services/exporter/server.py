@@ -26,6 +26,7 @@ from services.exporter.sources import (
     operation,
     scheduled_upgrade,
     self_check,
+    silent_hosts,
     snapshots,
     zookeeper,
 )
@@ -82,6 +83,8 @@ def sources(settings: Settings) -> Mapping[str, Source]:
         found[name] = _answers(endpoint)
     if program := settings.log_shipper:
         found["log-shipper"] = lambda metrics: log_shipper.collect(metrics, program)
+    if settings.hosts:
+        found["silent-hosts"] = lambda metrics: silent_hosts.collect(metrics, settings.hosts)
     return found | _of_host(settings)
 
 

@@ -42,6 +42,7 @@ class Settings:
     proof: str = ""  # address:port of node-proof
     operation: str = ""  # file that the holder of the environment's lock touches
     scheduled_upgrade: str = ""  # file with the record of `bootstrap upgrade --scheduled`
+    hosts: str = ""  # file with the hosts whose loss this node reports
 
 
 def load(path: str | Path) -> Settings:

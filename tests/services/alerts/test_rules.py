@@ -19,6 +19,7 @@ from utopia import cli as utopia_cli
 OPERATION = "utopia_operation_running"
 Series = dict[str, str]
 NODE = 'node="n"'
+SILENT = 'utopia_host_silent{{node="admin-1",host="{}"}}'
 FAILING = 'utopia_job_failing{{app="/x",scheduled_job="j",node="{}"}}'
 
 
@@ -36,7 +37,12 @@ def days(name: str, limit: int) -> tuple[Series, Series]:
 
 # Alert -> (metrics of the failure, those of a healthy cluster). `local` has 3 masters, 3 members and 2 agents.
 CASES: dict[str, tuple[Series, Series]] = {
-    "NodeDown": ({f'up{{job="utopia",{NODE}}}': "0x120"}, {f'up{{job="utopia",{NODE}}}': "1x120"}),
+    "NodeDown": (
+        {f'up{{job="utopia",{NODE}}}': "0x120", SILENT.format("n"): "1x120"},
+        {f'up{{job="utopia",{NODE}}}': "0x120"},
+    ),
+    "NodesUnreachable": tuple({SILENT.format(name): "1x120" for name in names} for names in ("abcd", "abc")),
+    "NoMetrics": ({f'up{{job="utopia",{NODE}}}': "0x120"}, {f'up{{job="utopia",{NODE}}}': "1x120"}),
     "PartDown": ({'utopia_part_up{part="docker"}': "0x120"}, {'utopia_part_up{part="docker"}': "1x120"}),
     "NodeProofFails": ({'utopia_proof_step_failed{step="pull"}': "1x120"}, {"utopia_proof_problems": "0x120"}),
     "DiskFilling": (
@@ -268,10 +274,11 @@ MORE: list[tuple[str, Series, Series]] = [
             for failed in (56, 50)
         ),
     ),
+    ("MesosRegistryNotWhole", *({"mesos_registrar_log_ensemble_size": f"{n}x120"} for n in (4, 3))),
     (
         "PartDown",
         {f'up{{job="elasticsearch",{NODE}}}': "0x120", f'up{{job="utopia",{NODE}}}': "1x120"},
-        {f'up{{job="elasticsearch",{NODE}}}': "0x120", f'up{{job="utopia",{NODE}}}': "0x120"},  # NodeDown reports it
+        {f'up{{job="elasticsearch",{NODE}}}': "0x120", f'up{{job="utopia",{NODE}}}': "0x120"},  # NoMetrics reports it
     ),
     (
         "PartDown",  # a busy host deploys
@@ -459,7 +466,12 @@ def test_every_rule_fires_on_its_failure_and_only_then(rules: list[dict[str, Any
 def test_an_operation_delays_alerts_for_half_an_hour_and_ends_none(rules: list[dict[str, Any]], tmp_path: Path) -> None:
     def of(name: str) -> list[dict[str, Any]]:
         return [
-            promtool_test(name, {**CASES[name][0], OPERATION: values}, fires=fires, minute=minute)
+            promtool_test(
+                name,
+                {**CASES[name][0], OPERATION: values, "utopia_operation_active": values},
+                fires=fires,
+                minute=minute,
+            )
             for values, minute, fires in (("1x60", 28, False), ("1x60", 50, True), ("0x20 1x9", 28, True))
         ]
 
@@ -489,8 +501,10 @@ def test_a_role_without_exporters_raises_no_alert(tmp_path: Path) -> None:
 
 
 def test_each_command_in_the_advice_exists_with_these_options(rules: list[dict[str, Any]]) -> None:
-    command = r"\b(?:bootstrap|utopia) [a-z]+(?: (?:add|list|backups|FILE|TEAM/NAME|-a|--(?:env|only) \w+|--\w+))*"
-    advice = "; ".join(re.sub(r"{{.*?}}", "TEAM/NAME", rule["annotations"]["runbook"]) for rule in rules)
+    word = r"add|list|backups|replace|restore|FILE|TEAM/NAME|-a|--(?:env|only|address|at|to) \w+|--\w+"
+    command = rf"\b(?:bootstrap|utopia) [a-z]+(?: (?:{word}))*"
+    texts = (re.sub(r"{{ (?:range|else|end)\b.*?}}", ";", rule["annotations"]["runbook"]) for rule in rules)
+    advice = "; ".join(re.sub(r"{{.*?}}", "TEAM/NAME", text) for text in texts)
     commands = set(re.findall(command, advice))
     assert len(commands) > 8
     for program, name, *words in map(str.split, commands):
