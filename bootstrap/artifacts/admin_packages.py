@@ -59,14 +59,9 @@ class Repository:
                 writer.add(self.folder, ".")
             archive.seek(0)
             done = hosts.run(admin, _UNPACK, sudo=True, stdin=archive, timeout=_SECONDS)
-        if not done.ok:
-            raise SaltError(
-                "the packages could not be put on the admin node",
-                where=f"{admin}:{FOLDER}",
-                lines=done.tail(),
-                cause=done.cause,
-                next_step="put right what the lines say, then run the same command again",
-            )
+        step = "put right what the lines say, then run the same command again"
+        where = f"{admin}:{FOLDER}"
+        done.require(SaltError, "the packages could not be put on the admin node", where=where, next_step=step)
         return 1
 
 

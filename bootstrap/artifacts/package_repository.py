@@ -16,6 +16,7 @@ from pathlib import Path
 
 from bootstrap.artifacts import apt_sources
 from bootstrap.artifacts.package_key import PackageKey
+from bootstrap.artifacts.store import file_sha256
 from bootstrap.base import engine
 from bootstrap.base.errors import ArtifactError
 from bootstrap.base.process import Progress, run, stream
@@ -100,9 +101,7 @@ def _stanza(archive: Path) -> str:
             f"{archive.name} is no Debian package", where=str(archive), lines=done.tail(), next_step="run it again"
         )
     fields = [line for line in done.out.strip().splitlines() if not _DROPPED.match(line)]
-    with archive.open("rb") as content:
-        digest = hashlib.file_digest(content, "sha256").hexdigest()
-    own = [f"Filename: ./{archive.name}", f"Size: {archive.stat().st_size}", f"SHA256: {digest}"]
+    own = [f"Filename: ./{archive.name}", f"Size: {archive.stat().st_size}", f"SHA256: {file_sha256(archive)}"]
     return "\n".join([*fields, *own, ""])
 
 

@@ -6,16 +6,17 @@ from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from typing import TypeVar
 
+Name = TypeVar("Name")
 Result = TypeVar("Result")
 Expected = TypeVar("Expected", bound=Exception)
 
 
 def each(
-    names: Iterable[str], work: Callable[[str], Result], expected: type[Expected], *, at_once: int
-) -> dict[str, Result | Expected]:
+    names: Iterable[Name], work: Callable[[Name], Result], expected: type[Expected], *, at_once: int
+) -> dict[Name, Result | Expected]:
     """Call `work(name)` for all names, at most `at_once` at a time. An expected error is the result of its name."""
 
-    def attempt(name: str) -> Result | Expected:
+    def attempt(name: Name) -> Result | Expected:
         try:
             return work(name)
         except expected as error:

@@ -126,11 +126,6 @@ def _run_script(name: str, script: str, progress: Progress, *arguments: str) -> 
 
 
 def _require(done: Result, what: str, name: str) -> None:
-    if not done.ok:
-        raise MachinesError(
-            f"the disk of virtual machines could not be made: {what} ended with status {done.status}",
-            where=name,
-            lines=done.tail(25),
-            cause=done.cause,
-            next_step="correct what the lines above name, and run the same command again",
-        )
+    failed = f"the disk of virtual machines could not be made: {what} ended with status {done.status}"
+    step = "correct what the lines above name, and run the same command again"
+    done.require(MachinesError, failed, where=name, next_step=step, lines=25)

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, TypeVar
 
-from bootstrap.base import pace, paths, tar
+from bootstrap.base import many, pace, paths, tar
 from bootstrap.base.errors import MachinesError, OperatorError
 from bootstrap.base.process import Progress, run
 from bootstrap.drivers import docker_boot, docker_machine, docker_network, docker_refit
@@ -207,20 +206,8 @@ class DockerDriver:
 
 def for_each(items: Sequence[Item], work: Callable[[Item], Result]) -> tuple[Result, ...]:
     """Run `work` on all items, some at a time. Report all failures together."""
-    if not items:
-        return ()
-    results: list[Result] = []
-    failures: list[OperatorError] = []
-    with ThreadPoolExecutor(max_workers=_AT_ONCE) as pool:
-        futures = [pool.submit(work, item) for item in items]
-        for future in futures:
-            try:
-                results.append(future.result())
-            except OperatorError as error:
-                failures.append(error)
-            except BaseException:
-                pool.shutdown(wait=False, cancel_futures=True)
-                raise
+    outcomes = many.each(range(len(items)), lambda index: work(items[index]), OperatorError, at_once=_AT_ONCE)
+    failures = [each for each in outcomes.values() if isinstance(each, OperatorError)]
     if len(failures) == 1:
         raise failures[0]
     if failures:
@@ -231,7 +218,7 @@ def for_each(items: Sequence[Item], work: Callable[[Item], Result]) -> tuple[Res
             cause=failures[0].cause,
             next_step=failures[0].next_step,
         )
-    return tuple(results)
+    return tuple(each for each in outcomes.values() if not isinstance(each, OperatorError))
 
 
 def _made(arguments: list[str], reference: str, node: Node) -> bool:

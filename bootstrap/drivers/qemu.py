@@ -193,12 +193,5 @@ def _as_root() -> list[str]:
 
 
 def _tool(node: str, *words: str) -> None:
-    done = run(words, timeout=120)
-    if not done.ok:
-        raise MachinesError(
-            f"`{' '.join(words[:4])} ...` failed",
-            where=node,
-            lines=done.tail(),
-            cause=done.cause,
-            next_step="correct what the lines above name, and run the same command again",
-        )
+    step = "correct what the lines above name, and run the same command again"
+    run(words, timeout=120).require(MachinesError, f"`{' '.join(words[:4])} ...` failed", where=node, next_step=step)

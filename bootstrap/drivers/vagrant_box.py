@@ -75,12 +75,7 @@ def pack(source: Path, provider: str, folder: Path) -> Path:
 
 def _run(words: Sequence[str]) -> str:
     done = run(words, env={**os.environ, **_ALONE}, timeout=_SECONDS)
-    if not done.ok:
-        raise MachinesError(
-            f"the Vagrant box could not be made: {words[0]} ended with status {done.status}",
-            where=shlex.join(words),
-            lines=done.tail(),
-            cause=done.cause,
-            next_step="correct what the lines above name and run the same command again, or name a box in driver.box",
-        )
+    failed = f"the Vagrant box could not be made: {words[0]} ended with status {done.status}"
+    step = "correct what the lines above name and run the same command again, or name a box in driver.box"
+    done.require(MachinesError, failed, where=shlex.join(words), next_step=step)
     return done.out

@@ -123,8 +123,7 @@ def _layer(
 
 
 def _offers(machines: Sequence[Machine], offer: Offer) -> dict[str, tuple[str, ...]]:
-    named = {machine.node: machine for machine in machines}
-    outcomes = many.each(named, lambda node: offer(named[node]), OperatorError, at_once=_AT_ONCE)
+    outcomes = many.each(machines, offer, OperatorError, at_once=_AT_ONCE)
     failures = [found for found in outcomes.values() if isinstance(found, OperatorError)]
     if failures:
         raise type(failures[0])(
@@ -134,7 +133,7 @@ def _offers(machines: Sequence[Machine], offer: Offer) -> dict[str, tuple[str, .
             cause=failures[0].cause,
             next_step=failures[0].next_step,
         )
-    return {node: found for node, found in outcomes.items() if not isinstance(found, OperatorError)}
+    return {machine.node: found for machine, found in outcomes.items() if not isinstance(found, OperatorError)}
 
 
 def _let_confirm(machines: Sequence[Machine], offers: Mapping[str, tuple[str, ...]], confirm: Confirm) -> None:
