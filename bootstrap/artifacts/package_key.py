@@ -99,13 +99,9 @@ def _home() -> Iterator[Path]:
             subprocess.run(["gpgconf", "--homedir", folder, "--kill", "all"], capture_output=True, check=False)
 
 
-def _run(home: Path, words: Sequence[str], stdin: bytes) -> subprocess.CompletedProcess[bytes]:
-    command = ["gpg", "--homedir", str(home), "--batch", "--quiet", "--no-tty", "--yes", "--pinentry-mode", "loopback"]
-    return subprocess.run([*command, *words], input=stdin, capture_output=True, timeout=120, check=False)
-
-
 def _gpg(home: Path, words: Sequence[str], stdin: bytes = b"") -> bytes:
-    done = _run(home, words, stdin)
+    command = ["gpg", "--homedir", str(home), "--batch", "--quiet", "--no-tty", "--yes", "--pinentry-mode", "loopback"]
+    done = subprocess.run([*command, *words], input=stdin, capture_output=True, timeout=120, check=False)
     if done.returncode:
         raise ArtifactError(
             "GnuPG failed",

@@ -6,6 +6,7 @@ import os
 import signal
 import subprocess
 import threading
+from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from contextvars import ContextVar
@@ -204,16 +205,11 @@ def run(
 
 
 def stream(
-    argv: Sequence[str],
-    on_line: Callable[[str], None],
-    *,
-    timeout: float,
-    env: Mapping[str, str] | None = None,
-    keep: int = 400,
+    argv: Sequence[str], on_line: Callable[[str], None], *, timeout: float, env: Mapping[str, str] | None = None
 ) -> Result:
-    """Run `argv` with both outputs merged. Pass every line to `on_line`, and return the last `keep` lines."""
+    """Run `argv` with both outputs merged. Pass every line to `on_line`, and return the last 400 lines."""
     expired = threading.Event()
-    lines: list[str] = []
+    lines: deque[str] = deque(maxlen=400)
     try:
         with started(argv, stdin=subprocess.DEVNULL, stdout=_PIPE, stderr=subprocess.STDOUT, env=env) as child:
 
@@ -226,9 +222,8 @@ def stream(
             watchdog.start()
             try:
                 for raw in child.stdout or ():
-                    line = _text(raw).rstrip()
-                    lines = [*lines[-keep + 1 :], line]
-                    on_line(line)
+                    lines.append(_text(raw).rstrip())
+                    on_line(lines[-1])
                 child.wait()
             finally:
                 watchdog.cancel()
@@ -239,7 +234,5 @@ def stream(
     return Result(argv[0], child.returncode, "\n".join(lines), "")
 
 
-def _text(raw: bytes | str | None) -> str:
-    if raw is None:
-        return ""
-    return raw if isinstance(raw, str) else raw.decode("utf-8", "replace")
+def _text(raw: bytes | None) -> str:
+    return (raw or b"").decode("utf-8", "replace")

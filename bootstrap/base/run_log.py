@@ -6,7 +6,6 @@ import os
 import threading
 import time
 from pathlib import Path
-from types import TracebackType
 
 from bootstrap.base.events import Event
 
@@ -33,6 +32,6 @@ class RunLog:
     def __enter__(self) -> RunLog:
         return self
 
-    def __exit__(self, _kind: type[BaseException] | None, _error: object, _traceback: TracebackType | None) -> None:
+    def __exit__(self, *_error: object) -> None:
         with self._lock:
             self._file.close()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from operator import itemgetter
 from typing import Any
 
 from bootstrap.preflight.cgroups import Cgroups
@@ -114,16 +115,7 @@ def read(document: Mapping[str, Any], clock: tuple[float, float]) -> NodeFacts:
 
 def _places(values: Mapping[str, Any]) -> dict[str, Place]:
     return {
-        path: Place(
-            exists=row["exists"],
-            mount=row["mount"],
-            device=row["device"],
-            type=row["type"],
-            options=tuple(row["options"]),
-            free=row["free"],
-            total=row["total"],
-            entries=tuple(row["entries"]),
-        )
+        path: Place(**{**row, "options": tuple(row["options"]), "entries": tuple(row["entries"])})
         for path, row in values.items()
     }
 
@@ -134,31 +126,27 @@ def _listeners(rows: Any) -> tuple[Listener, ...]:
     )
 
 
-def _item(key: str) -> Any:
-    return lambda values: values[key]
-
-
 _PARTS: Mapping[str, Mapping[str, Any]] = {
     "system": {
-        "distribution": _item("id"),
-        "version": _item("version"),
-        "system_name": _item("name"),
-        "machine": _item("machine"),
-        "init": _item("init"),
+        "distribution": itemgetter("id"),
+        "version": itemgetter("version"),
+        "system_name": itemgetter("name"),
+        "machine": itemgetter("machine"),
+        "init": itemgetter("init"),
         "container": lambda values: values.get("container", ""),
-        "python": _item("python"),
-        "machine_id": _item("machine_id"),
-        "boot_id": _item("boot_id"),
+        "python": itemgetter("python"),
+        "machine_id": itemgetter("machine_id"),
+        "boot_id": itemgetter("boot_id"),
     },
     "cgroups": {"cgroups": Cgroups.of},
-    "memory": {"memory": _item("total"), "swap": _item("swap")},
-    "limits": {"open_files": _item("open_files"), "map_count": _item("map_count")},
+    "memory": {"memory": itemgetter("total"), "swap": itemgetter("swap")},
+    "limits": {"open_files": itemgetter("open_files"), "map_count": itemgetter("map_count")},
     "paths": {"places": _places},
     "listening": {"listening": _listeners},
     "noteworthy": {"noteworthy": frozenset},
     "addresses": {"addresses": frozenset},
     "names": {
-        "hostname": _item("hostname"),
+        "hostname": itemgetter("hostname"),
         "forward": lambda values: {name: tuple(found) for name, found in values["forward"].items()},
         "reverse": lambda values: tuple(values["reverse"]),
     },
@@ -169,8 +157,8 @@ _PARTS: Mapping[str, Mapping[str, Any]] = {
     "trusted_master": {"trusted_master": str},
     "own": {
         "bound": lambda values: frozenset(values["bound"]),
-        "since": _item("since"),
-        "tried_until": _item("tried_until"),
+        "since": itemgetter("since"),
+        "tried_until": itemgetter("tried_until"),
     },
     "owner": {"owner": lambda values: Owner(**values)},
     "reached": {"reached": dict},

@@ -12,6 +12,7 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import IO, Protocol, TypeVar
 
@@ -214,12 +215,12 @@ def _execute(
         channel.settimeout(seconds)
         channel.exec_command(command)
         err = io.BytesIO()
-        drain = threading.Thread(target=_drain_quietly, args=(channel.recv_stderr, err), daemon=True)
+        drain = threading.Thread(target=_drain_errors, args=(channel, err), daemon=True)
         feeder.start()
         drain.start()
         out = io.BytesIO()
         if on_line is None:
-            _drain(channel.recv, out)
+            out.writelines(iter(partial(channel.recv, _CHUNK), b""))
         else:
             for line in channel.makefile("rb"):
                 on_line(bytes(line).decode(errors="replace").rstrip("\n"))
@@ -245,13 +246,6 @@ def _feed(channel: paramiko.Channel, stdin: _Input | None) -> None:
         return  # the command exited without reading its input; its exit status shows whether that is an error
 
 
-def _drain(receive: Callable[[int], bytes], into: IO[bytes]) -> None:
-    while chunk := receive(_CHUNK):
-        into.write(chunk)
-
-
-def _drain_quietly(receive: Callable[[int], bytes], into: IO[bytes]) -> None:
-    try:
-        _drain(receive, into)
-    except OSError:
-        return  # the reader of the output gets the same error and reports it
+def _drain_errors(channel: paramiko.Channel, into: IO[bytes]) -> None:
+    with suppress(OSError):  # the reader of the output gets the same error and reports it
+        into.writelines(iter(partial(channel.recv_stderr, _CHUNK), b""))

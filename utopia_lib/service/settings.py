@@ -52,14 +52,7 @@ def read(path: str | Path) -> Any:
         raise SettingsError(str(path), [f"not JSON: {error}"]) from error
 
 
-def field_types(kind: Any) -> dict[str, Any]:
-    """Return the type of each field."""
-    return _field_types(kind)
-
-
-@functools.cache  # Python compiles them again each time
-def _field_types(kind: Any) -> dict[str, Any]:
-    return typing.get_type_hints(kind)
+field_types = functools.cache(typing.get_type_hints)  # Python compiles them again each time
 
 
 def parse(kind: type[T], document: object, source: str, rules: Rules = Rules()) -> T:
