@@ -60,7 +60,7 @@ def _tool(cluster: Cluster, document: dict[str, Any]) -> Tool:
 
 
 class VagrantContainers(docker.DockerDriver):
-    """Provider docker: Vagrant creates and starts the same containers as driver docker."""
+    """Provider docker: Vagrant creates and starts the same containers as driver docker, and notices their removal."""
 
     def create(self, progress: Progress) -> Created:
         """Call Vagrant only if a machine is missing or stopped."""
@@ -104,10 +104,6 @@ class VagrantContainers(docker.DockerDriver):
         for facts in inspect("container", list(machines)):  # a refitted machine has an id that Vagrant does not know
             machines[facts["Name"].removeprefix("/")]["id"] = facts["Id"]
         return document
-
-    def destroy(self, node: str | None = None) -> tuple[str, ...]:
-        """Remove machines by our label, like driver docker. Vagrant notices that they are gone."""
-        return docker.destroy(self.env, node)
 
     def _actions(self) -> list[tuple[Any, Action]]:
         existing = self._existing()

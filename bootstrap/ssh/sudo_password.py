@@ -55,12 +55,6 @@ def before_input(source: str) -> bytes:
     return f"{of(source)}\n{MARK}\n".encode()
 
 
-def forget() -> None:
-    """Forget the passwords, after a wrong one and in tests."""
-    with _lock:
-        _known.clear()
-
-
 @contextlib.contextmanager
 def handed_over(sources: Iterable[str]) -> Iterator[tuple[int, ...]]:
     """Yield file descriptors for `pass_fds` of a child that needs typed passwords; () if there are none.

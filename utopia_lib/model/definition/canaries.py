@@ -11,7 +11,7 @@ from utopia_lib.model.definition.settings import update as of_update
 
 PROCESS = "canary"
 SUFFIX = f"--{PROCESS}"  # of the name in the host name for testers
-MOST_SHARE, AUTO, MANUAL = of_update.MOST_SHARE, of_update.AUTO, of_update.MANUAL
+AUTO, MANUAL = of_update.AUTO, of_update.MANUAL
 _OF_PARENT = (labels.JOBS, labels.CALLERS, labels.AUTOSCALE)
 
 

@@ -404,7 +404,7 @@ def test_the_operators_key_is_offered_instead_of_the_environments(lab, tmp_path:
 @pytest.fixture
 def sudo(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Create a program `sudo` that asks for the password `right`, and the file with this password."""
-    sudo_password.forget()
+    sudo_password._known.clear()
     folder = tmp_path / "bin"
     folder.mkdir()
     (folder / "sudo").write_text(FAKE_SUDO)

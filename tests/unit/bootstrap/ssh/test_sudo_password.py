@@ -14,9 +14,9 @@ from bootstrap.ssh import sudo_password
 
 @pytest.fixture(autouse=True)
 def nothing_known():
-    sudo_password.forget()
+    sudo_password._known.clear()
     yield
-    sudo_password.forget()
+    sudo_password._known.clear()
 
 
 @pytest.fixture
