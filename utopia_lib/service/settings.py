@@ -52,7 +52,8 @@ def read(path: str | Path) -> Any:
         raise SettingsError(str(path), [f"not JSON: {error}"]) from error
 
 
-field_types = functools.cache(typing.get_type_hints)  # Python compiles them again each time
+# The type of each field. Cached, because Python compiles them again each time.
+field_types: Callable[[Any], dict[str, Any]] = functools.cache(typing.get_type_hints)
 
 
 def parse(kind: type[T], document: object, source: str, rules: Rules = Rules()) -> T:
