@@ -38,6 +38,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     text = "with NAME: give each database its newest saved state, as a restore without NAME does"
     parser.add_argument("--newest", action="store_true", help=text)
     operation.add_arguments(parser)
+    operation.add_data_loss(parser)
     place = parser.add_argument_group("the destination, if the topology or the state folder is lost")
     place.add_argument("--from", dest="source", metavar="DESTINATION", help="a folder, sftp:... or s3:...")
     place.add_argument("--password-file", metavar="FILE", help="has the password of the backups")
@@ -62,6 +63,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Restore what the options and the environment's destination mean."""
+    if args.accept_data_loss and args.part != "admin":
+        raise UsageError("only --part admin gives up a machine", next_step="leave out --accept-data-loss")
     of_destination = _given(args, _OF_DESTINATION)
     newest = _given(args, {"newest": "--newest"})
     of_platform = [*of_destination, *_given(args, {"part": "--part", "plan": "--plan"}), *newest]

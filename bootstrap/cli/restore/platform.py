@@ -45,7 +45,7 @@ def from_here(args: argparse.Namespace, report: Report) -> ExitStatus:
         return _list(request)
     if args.part in ("topology", "state"):
         return _files(request, args, report)
-    restore = parts.Admin(request) if args.part else Whole(request)
+    restore = parts.Admin(request, args.accept_data_loss) if args.part else Whole(request)
     return _offer(restore, args, report, backup=restore.backup, effects=restore.effects)
 
 

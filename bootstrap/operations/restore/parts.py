@@ -21,6 +21,7 @@ from bootstrap.operations.restore.request import Request, own_lineage
 from bootstrap.operations.run import run_operation
 from bootstrap.phases import Context, state_copy
 from bootstrap.phases.execute import Outcome, exclusive
+from bootstrap.phases.live import last_copies
 from bootstrap.state import restored_folder, shared_files, state_folder
 from bootstrap.topology import backup, config, parts, plan, registry, release_record
 from bootstrap.topology.model import Cluster
@@ -29,10 +30,14 @@ from utopia_lib.backups.manifest import PLATFORM, from_json
 
 
 class Admin(Proposal):
-    """A new admin node, with the images that the lost one had. The state folder may be lost, too."""
+    """A new admin node, with the images that the lost one had. The state folder may be lost, too.
 
-    def __init__(self, request: Request) -> None:
+    `given_up`: the values of --accept-data-loss.
+    """
+
+    def __init__(self, request: Request, given_up: Sequence[str] = ()) -> None:
         contents, env = request.own_contents(), request.env
+        self._given_up = tuple(given_up)
         self._request, self._contents, manifest = request, contents, contents.manifest
         self.cluster, self.backup = request.cluster(contents, contents.release), manifest.name
         if own_lineage(env) not in ("", manifest.lineage):
@@ -74,11 +79,13 @@ class Admin(Proposal):
         context, phases = self._replacement(cluster)
         restored_folder.give(request.env, request.given(context.cluster))
         outcome = start.run(context, phases, request.report)
-        self.lacks = [] if outcome.errors else images.lost(context.cluster)
+        if not outcome.errors:
+            with closing(Context(context.plan, request.report.progress)) as after:
+                self.lacks = [*images.lost(context.cluster), *last_copies.afterwards(after, self._given_up)]
         return outcome
 
     def _replacement(self, cluster: Cluster) -> tuple[Operation, tuple[Phase, ...]]:
-        nodes, lost = (state_copy.admin_of(cluster),), [registry.ROLE] if self._loads else []
+        nodes, lost = (state_copy.admin_of(cluster),), [*self._given_up, *([registry.ROLE] if self._loads else [])]
         context = Operation(start.order(cluster, "replace", nodes, lost=lost), self._request.report.progress)
         return context, plans.admin(context.plan, start.remaining(context), self.backup, self._loads)
 
