@@ -122,7 +122,8 @@ def _of_archives(view: View, node: str, archives: Mapping[str, Any]) -> Iterator
     ]
     if late:
         text = _line(f"the archive lags behind {_some(late)}")
-        yield Health(ROLE, node, "firing", text, view.journal(node, COMPONENT), severity="critical")
+        apps = tuple(app for app, each in archives.items() if each["late"])
+        yield Health(ROLE, node, "firing", text, view.journal(node, COMPONENT), severity="critical", follows=apps)
     if gaps := [app for app, each in archives.items() if each["gap"]]:
         text = _line(f"WAL was lost in the last hour, so some times cannot be recovered: {_some(gaps)}")
         yield Health(ROLE, node, "firing", text, severity="warning")

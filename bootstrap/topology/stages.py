@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from bootstrap.topology import component_settings
+from bootstrap.topology import backup, component_settings
 from bootstrap.topology.ensemble_record import ROLE as ZOOKEEPER
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, Cluster, Node
 from bootstrap.topology.rules.ensemble_steps import is_one_step
@@ -113,7 +113,10 @@ class Route:
 
     def cluster(self, holders: Holders) -> Cluster:
         """Return the topology with these holders."""
-        return replace(self.target, nodes=tuple(self._node(node, holders) for node in self.target.nodes))
+        nodes = [self._node(node, holders) for node in self.target.nodes]
+        second = backup.second(self.target.settings, ((node.name, node.roles) for node in nodes))
+        nodes = [replace(node, roles=(*node.roles, backup.ROLE)) if node.name == second else node for node in nodes]
+        return replace(self.target, nodes=tuple(nodes))
 
     def _changes(self, start: Holders, end: Holders) -> Iterator[tuple[Action, Holders]]:
         members = start[ZOOKEEPER]

@@ -6,17 +6,17 @@ was one master. So all masters stop, and start with the leader's log, which has 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
 from bootstrap.base import paths
 from bootstrap.base.errors import RefusedError
 from bootstrap.operations.growth import retiring
 from bootstrap.phases import Context, PhaseResult
-from bootstrap.phases.live import members
+from bootstrap.phases.live import members, registries
 from bootstrap.phases.role import apply_all
 from bootstrap.ssh import folder_copy
 from bootstrap.state import placement
-from bootstrap.topology import backup
+from bootstrap.topology import backup, registry
 from bootstrap.topology.located import located
 from bootstrap.topology.model import ADMIN_ROLE
 from bootstrap.topology.plan import Phase
@@ -36,7 +36,7 @@ def carry(route: Route, stage: Stage, context: Context, phase: Phase) -> PhaseRe
     """Hand the roles over. Once that is recorded, the new nodes have the true data, and nothing is copied again."""
     cluster, warnings = context.cluster, list[str]()
     for role in sorted(stage.roles, key=lambda role: bool(cluster.roles[role].leader)):  # the masters pause shortest
-        source = _source(context, role, stage.before[role])
+        source = _source(context, role, stage)
         for name in (*sorted(stage.before[role] - {source}), source):
             retiring.stop(context, name, [role])
         for name in sorted(stage.after[role] - {source}):
@@ -53,13 +53,22 @@ def carry(route: Route, stage: Stage, context: Context, phase: Phase) -> PhaseRe
     return PhaseResult(changes=dict.fromkeys(sorted(heirs), 1), warnings=tuple(warnings))
 
 
-def _source(context: Context, role: str, holders: Iterable[str]) -> str:
+def _source(context: Context, role: str, stage: Stage) -> str:
     """Return the node with the true data. The note is for a run that finds all members stopped."""
-    first, *others = holders
+    first, *others = sorted(stage.before[role], key=lambda name: (name not in stage.after[role], name))
     if not others:
         return first
     noted = placement.notes(context.cluster.env).get(role)
-    leader = next((name for name, leads in members.serving(context, role).items() if leads), noted)
+    if context.cluster.roles[role].leader:
+        leader = next((name for name, leads in members.serving(context, role).items() if leads), noted)
+    else:  # each member has all data, but a registry may lag
+        leader, nodes = first, {node.name: node for node in context.cluster.nodes}
+        is_unchecked = role == registry.ROLE and not noted
+        if is_unchecked and (why := registries.obstacle(context, nodes[first], nodes[others[0]])):
+            raise RefusedError(
+                f"{others[0]} cannot give up its images: {why}",
+                next_step=f"{registries.remedy(others[0])}; then run the same command again",
+            )
     if not leader:
         raise RefusedError(
             f"no member of {role} leads, so none is known to have all its data",

@@ -1,10 +1,12 @@
-"""Repair the registry from its sources: the file of the base image, and the newest backup. Then name what is left."""
+"""Repair the registry from its sources: the base image's file, the other registry, and the newest backup."""
 
 from __future__ import annotations
 
+from contextlib import suppress
 from functools import partial
 
 from bootstrap.backups import service
+from bootstrap.base.errors import NotReadyError
 from bootstrap.operations.stores.repair import Repair, Survey, Way, starting, way
 
 _PART, _BASE = "images", "base/debian:latest"
@@ -37,6 +39,11 @@ def _refill(node: str, damage: list[str], context: Repair) -> None:
         context.systemctl("restart", node)  # it pushes the base image at its start
         context.wait(lambda: [f"{_BASE} lacks a file"] * (_BASE in lacking()), "the base image was not pushed")
     context.start(node)
+    if lacking() and len(context.nodes) > 1:
+        context.systemctl("restart", node)  # at its start, it copies what the other registry has
+        context.start(node)
+        with suppress(NotReadyError):  # the backup may have the rest, and the next way names what is left
+            context.wait(lambda: [f"{name} lacks a file" for name in lacking()], "not all images were copied")
     if lacking() and (saved := context.newest_backup(_PART)):
         service.call(context, "load", saved.name, _PART, progress=partial(context.progress, "repair"))
 

@@ -118,7 +118,8 @@ class Repair(Order):
             return frozenset(members.serving(self, self.store))
         view = View(self.cluster, seconds=members.SECONDS, logins=status.logins(self.cluster.env))
         if self.store == stores.PROMETHEUS:
-            return frozenset(() if alerts._ready(view, self.store) else self.nodes)
+            asked = self.cluster.with_role(alerts.ROLE)
+            return frozenset(node.name for node in asked if not alerts._ready(view, self.store, node))
         return frozenset(row.node for row in sites.check_of(self.store)(view) if row.node and not row.wrong)
 
     def change(self, node: str, verb: str, only: Iterable[str] = ()) -> None:

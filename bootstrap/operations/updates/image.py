@@ -47,11 +47,16 @@ def run(context: Updating, phase: Phase) -> PhaseResult:
 
 
 def _differences(context: Updating, wanted: str) -> list[str]:
-    node, port = context.cluster.with_role(registry.ROLE)[0], context.cluster.port(registry.ROLE, "https")
+    nodes = [node for node in context.cluster.with_role(registry.ROLE) if node.name not in context.absent]
+    return [line for node in nodes for line in _differences_on(context, str(node.address), wanted)]
+
+
+def _differences_on(context: Updating, address: str, wanted: str) -> list[str]:
+    port = context.cluster.port(registry.ROLE, "https")
     login = Login(registry.PULL["user"], context.secrets.value(registry.PULL["secret"]))
     ca = context.authority.ca_path
     try:
-        answer = send("GET", str(node.address), port, _MANIFEST, headers=_ACCEPT, login=login, ca=ca, seconds=30)
+        answer = send("GET", address, port, _MANIFEST, headers=_ACCEPT, login=login, ca=ca, seconds=30)
     except UnansweredError as error:
         return [f"the registry {error}"]
     if answer.status != 200:

@@ -10,7 +10,7 @@ from bootstrap.base.errors import OperatorError, UnreachableError
 from bootstrap.health import marathon
 from bootstrap.health.mesos import AGENT
 from bootstrap.phases import Context, state_copy
-from bootstrap.phases.live import index, members
+from bootstrap.phases.live import index, members, registries
 from bootstrap.phases.live.saved_copies import SavedCopies
 from bootstrap.phases.live.scheduler import Scheduler
 from bootstrap.preflight import needs
@@ -72,9 +72,15 @@ def _of_own_roles(context: Context, nodes: Collection[str]) -> Iterator[Copy]:
 
 def _images(context: Context, nodes: Collection[str]) -> Iterator[Copy]:
     cluster = context.cluster
-    for name in (node.name for node in cluster.with_role(registry.ROLE) if node.name in nodes):
+    staying = [node for node in cluster.with_role(registry.ROLE) if node.name not in nodes]
+    for node in (node for node in cluster.with_role(registry.ROLE) if node.name in nodes):
+        name = node.name
         is_dead, what = name in context.absent, f"{name} has the registry's images"
-        if not cluster.with_role(backup.ROLE):
+        if staying:
+            if why := registries.obstacle(context, staying[0], node):
+                remedy = f"start {name} again" if is_dead else registries.remedy(name)
+                yield Copy(registry.ROLE, f"{what}, and {why}", remedy, "images")
+        elif not cluster.with_role(backup.ROLE):
             remedy = f"start {name} again, and save its data folder" if is_dead else "save its data folder"
             yield Copy(registry.ROLE, f"{name} has the only copy of the registry's images", remedy)
         elif name == state_copy.admin_of(cluster):

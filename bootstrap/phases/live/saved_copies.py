@@ -6,7 +6,7 @@ from functools import cached_property
 
 from bootstrap.backups import service
 from bootstrap.base.errors import OperatorError
-from bootstrap.phases import Context, state_copy
+from bootstrap.phases import Context
 from bootstrap.state import lineage
 from bootstrap.topology import backup
 from utopia_lib.backups import manifest
@@ -25,7 +25,7 @@ class SavedCopies:
             return ""
         command = f"utopia data restore -a {key} --to HOST" if key else f"bootstrap restore --part {part}"
         if isinstance(self._listed, str):
-            return f"the backups cannot be listed ({self._listed}); if one has a copy, `{command}` restores it"
+            return f"the backups cannot be listed ({self._listed}); if one has a copy, `{command}` restores it later"
         streams = [stream for each in self._listed for stream in each.of(part) if key in ("", stream.key)]
         names = [each.backup for each in streams]
         if key and any(each.facts.get("database") for each in streams):
@@ -36,8 +36,8 @@ class SavedCopies:
     def _listed(self) -> list[Manifest] | str:
         """Return the backups, or why they are unknown."""
         context = self._context
-        if (admin := state_copy.admin_of(context.cluster)) in context.absent:
-            return f"{admin} does not answer"
+        if context.absent.issuperset(names := [node.name for node in backup.nodes(context.cluster)]):
+            return f"{names[0]} does not answer"
         try:
             found = map(manifest.from_json, service.call(context, "list")["backups"])
         except OperatorError as error:

@@ -110,8 +110,9 @@ async def files(settings: Settings, app: str, name: str) -> AsyncIterator[http.R
 async def _request(
     settings: Settings, method: str, app: str, path: str, *, body: Json | None = None, seconds: float | None = None
 ) -> AsyncIterator[http.Response]:
-    url, tls = backup_service.access(settings, service(settings), app)
-    async with transfer.client(tls, seconds) as client, client.stream(method, f"{url}/{path}", json=body) as response:
+    base, tls = await backup_service.find(settings, service(settings), patient=method != "GET")
+    url = f"{base}/v1/apps/{app}/{path}"
+    async with transfer.client(tls, seconds) as client, client.stream(method, url, json=body) as response:
         if response.status != 200:
             document = await response.json() if response.content_type == "application/json" else {}
             raise _RefusedError(response.status, document)

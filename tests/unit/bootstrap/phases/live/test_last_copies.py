@@ -1,5 +1,6 @@
 """Advice about last copies, for dead machines and with backups. test_safety.py has it without them."""
 
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
@@ -7,7 +8,8 @@ from samples.more_topologies import with_backup
 
 from bootstrap.backups import service
 from bootstrap.base.errors import BackupError
-from bootstrap.phases.live import last_copies
+from bootstrap.health.net import UnansweredError
+from bootstrap.phases.live import last_copies, registries
 from bootstrap.state import lineage
 from bootstrap.topology import config
 from utopia_lib.backups.manifest import Manifest, Stream
@@ -28,6 +30,33 @@ def test_a_dead_admin_node_is_restored(context):
     context.absent = {"admin-1"}
     (line,) = last_copies.refusals(context, list(last_copies._images(context, ["admin-1"])))
     assert "images: replace it from a backup with `bootstrap restore --part admin`" in line
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "refusal"),
+    [
+        ({"a@1", "a:tag"}, {"a@1", "a@2"}, ""),
+        (None, {"a@1"}, ""),
+        ({"a@1", "a@2"}, {"a@1"}, "agent-01 has not yet copied 1 of them"),
+        ({"a@1"}, None, "agent-01 is silent"),
+        (None, set(), "agent-01 lacks a live image"),
+    ],
+)
+def test_one_of_two_registries_may_leave_if_the_other_has_all(context, monkeypatch, first, second, refusal):
+    def read(address, *_, **__):
+        if (found := held[address]) is None:
+            raise UnansweredError("is silent")
+        return found
+
+    admin, other, *rest = context.cluster.nodes
+    context.cluster = replace(context.cluster, nodes=(admin, replace(other, roles=("registry",)), *rest))
+    context.secrets, context.authority = SimpleNamespace(value=str), SimpleNamespace(ca_path="")
+    held = {str(admin.address): first, str(other.address): second}
+    monkeypatch.setattr(registries.mesos, "read", read)
+    lost = [] if second else [SimpleNamespace(detail="lacks a live image")]
+    monkeypatch.setattr(registries.images, "problems", lambda *_: lost)
+    found = [copy.what.partition(", and the registry on ")[2] for copy in last_copies._images(context, ["admin-1"])]
+    assert found == ([refusal] if refusal else [])
 
 
 def test_the_end_names_what_backups_have(context):
