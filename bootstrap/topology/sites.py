@@ -24,7 +24,7 @@ def hosts(cluster: Cluster) -> tuple[str, ...]:
 
 def routes(cluster: Cluster) -> dict[str, dict[str, Any]]:
     """Return the routes that every edge has without applications, by role: `FixedRoute` of the router's settings."""
-    found = {}
+    found: dict[str, dict[str, Any]] = {}
     for role in cluster.roles.values():
         nodes = cluster.with_role(role.name)
         if role.site and nodes:
