@@ -7,7 +7,6 @@ import logging
 import uuid
 from collections.abc import Callable, Coroutine
 from functools import partial
-from pathlib import Path
 from typing import Any
 
 from services.backup import admin_files, handover, lease, store
@@ -26,12 +25,6 @@ Work = Callable[[], Coroutine[Any, Any, None]]
 
 async def keep(settings: Settings, work: Work) -> None:
     """Run `work` during each of our terms, until cancelled. Raise SettingsError."""
-    if not settings.peer:
-        if (former := Path(settings.folder, lease.FILE)).exists():  # there was another service
-            handover.begin_term(settings)
-            former.unlink()
-        await work()
-        return
     ensemble = session.section(settings)
     login = logins.load_own(ensemble.login_file, "zookeeper.login_file")
     sessions = Sessions(",".join(ensemble.servers), login, ensemble.ca_file)

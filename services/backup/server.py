@@ -7,12 +7,13 @@ import hmac
 import ssl
 import time
 from collections.abc import Callable, Mapping
+from pathlib import Path
 from typing import Any
 
 from aiohttp import web
 from prometheus_client import CollectorRegistry, Gauge, generate_latest
 
-from services.backup import console_api, handover, lease, pair, same_disk, schedule, status
+from services.backup import console_api, handover, lease, same_disk, schedule, status
 from services.backup.archive.archiver import Archiver
 from services.backup.own import second_copy
 from services.backup.settings import Settings
@@ -52,10 +53,21 @@ async def serve(settings: Settings, config: str) -> None:
         with archiver.running():
             await schedule.keep(settings, config)
 
+    async def keep() -> None:
+        if settings.peer:
+            from services.backup import pair  # a single service needs no memory for kazoo
+
+            await pair.keep(settings, work)
+        else:
+            if (former := Path(settings.folder, lease.FILE)).exists():  # there was another service
+                handover.begin_term(settings)
+                former.unlink()
+            await work()
+
     routes = application(settings, readers, lambda: archiver)
     async with http_server.listening(routes, *address(settings.bind), tls=tls):
         with second_copy.running(settings):
-            await daemon.until_signal(pair.keep(settings, work))
+            await daemon.until_signal(keep())
 
 
 def application(
