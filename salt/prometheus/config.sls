@@ -37,13 +37,6 @@ require a login for prometheus:
     - mode: '0600'
     - show_changes: False
 
-# The exporter of this node reads it, and reports which of them do not answer.
-list the other hosts for prometheus:
-  file.managed:
-    - name: /etc/prometheus/hosts.json
-    - contents: {{ pillar.alerts.hosts | json(sort_keys=True) | json }}
-    - mode: '0644'
-
 write the alert rules of prometheus:
   file.managed:
     - name: /etc/prometheus/rules.yml

@@ -1,5 +1,13 @@
 {%- set prometheus = pillar.settings.prometheus %}
 
+# The exporter of this node reads it, and reports which of them do not answer.
+list the other hosts for prometheus:
+  file.managed:
+    - name: /etc/prometheus/hosts.json
+    - source: salt://prometheus/files/hosts.json
+    - template: jinja
+    - mode: '0644'
+
 write the prometheus unit:
   file.managed:
     - name: /etc/systemd/system/prometheus.service

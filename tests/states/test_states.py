@@ -140,6 +140,7 @@ REREAD = {"/etc/elasticsearch/users", "/etc/elasticsearch/users_roles", "/etc/el
 REREAD |= {"/etc/elasticsearch/unicast_hosts.txt"}  # for each search for a master
 REREAD |= {"/etc/prometheus/web.yml", "/etc/alertmanager/web.yml"}
 REREAD |= {"/etc/apt/sources.list.d/newrelic-infra.sources"}  # apt is asked, not the agent
+REREAD |= {"/etc/prometheus/hosts.json"}  # by the exporter, for each scrape
 REREAD |= {"/usr/lib/utopia/restart/docker", "/usr/lib/utopia/restart/haproxy"}  # only a restart runs them
 REREAD |= {"/etc/systemd/system/haproxy.service.d/edge-address.conf"}  # only a stop runs it
 REREAD |= {"/etc/utopia-scheduler/mesos-secret"}  # for each request

@@ -12,16 +12,11 @@ from bootstrap.base import paths
 UNIT = "/etc/systemd/system/alertmanager.service"
 
 
-def hosts_of(answer):
-    [chunk] = (chunk for chunk in answer["chunks"] if chunk["name"] == "/etc/prometheus/hosts.json")
-    return json.loads(chunk["contents"])
-
-
 def test_one_node_opens_no_port_for_a_peer(rendered):
     files = rendered["one/admin-1"]["files"]
     assert " --cluster.listen-address=\nExecReload" in files[UNIT]
     assert "/etc/alertmanager/gossip.yml" not in files
-    assert hosts_of(rendered["one/admin-1"]) == {}
+    assert json.loads(files["/etc/prometheus/hosts.json"]) == {}
 
 
 def test_each_of_two_nodes_knows_the_other(render, minions, tmp_path):
@@ -34,6 +29,6 @@ def test_each_of_two_nodes_knows_the_other(render, minions, tmp_path):
     assert "RequireAndVerifyClientCert" in files["/etc/alertmanager/gossip.yml"]
     [receivers] = yaml.safe_load(files["/etc/prometheus/prometheus.yml"])["alerting"]["alertmanagers"]
     assert receivers["static_configs"] == [{"targets": ["10.0.0.11:9093", "10.0.0.12:9093"]}]
-    hosts = hosts_of(answer)
+    hosts = json.loads(files["/etc/prometheus/hosts.json"])
     assert {name: each["stopped"] for name, each in hosts.items()} == {"admin-1": ["admin"], "control-2": []}
     assert json.loads(files["/etc/utopia-exporter/config.json"])["hosts"] == "/etc/prometheus/hosts.json"

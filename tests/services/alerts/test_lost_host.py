@@ -106,6 +106,19 @@ def test_a_server_that_is_cut_off_blames_no_other_host(made):
     assert started(made, "admin-1", series) == {"NodesUnreachable"}
 
 
+@pytest.mark.parametrize(("exporter", "alerts"), [(1, set()), (None, {"NodeDown"})])
+def test_a_host_that_leaves_the_list_is_forgotten_at_once_but_not_for_a_missed_scrape(made, exporter, alerts):
+    """The target of a removed node stays for three scrapes."""
+    series = {
+        silent(made, "admin-1", "control-2"): changing(1, None),
+        'up{job="utopia",node="control-2"}': changing(0, None, LOSS + 3),
+        'utopia_part_up{node="admin-1",part="silent-hosts"}': changing(1, exporter),
+        "utopia_operation_active": changing(1, 0),
+    }
+    rules = [rule for rule in alert_rules.rendered(pillar_of(made, "admin-1")) if rule["alert"] == "NodeDown"]
+    assert alert_rules.started(rules, series, step=STEP, every=STEP, until=300) == alerts
+
+
 def test_alertmanagers_that_run_apart_are_reported(made):
     series = {"alertmanager_cluster_members": changing(2, 1), 'up{job="alertmanager"}': changing(1, 1)}
     assert "AlertmanagersSplit" in started(made, "admin-1", series)

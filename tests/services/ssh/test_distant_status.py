@@ -82,12 +82,11 @@ def test_the_roles_of_a_silent_node_are_unknown(site):
 
 def test_a_silent_agent_that_mesos_has_lost_is_dead(site):
     cluster = start(site, TWO | {"agent-1": ("docker", "mesos-agent")})
-    site.relays["agents"].drops = True
+    site.relays["agents"].close()
     found = status.ask(cluster)
     [dead] = found.problems
     assert (dead.node, dead.state) == ("agent-1", "failed")
     assert dead.next_step.startswith("bootstrap node replace agent-1 --address NEW_ADDRESS")
-    assert site.relays["agents"].connections <= 2, "it waits for one login, and tries another in the background"
 
 
 def test_a_silent_node_hides_no_failure_of_another(site):

@@ -68,7 +68,7 @@ def test_a_damaged_certificate_is_unknown(view):
 
 @pytest.mark.parametrize("known", [{"same_disk": ["/var/lib/utopia-data"]}, {"same_disk": []}, {"same_disk": None}, {}])
 def test_a_backup_on_the_disk_of_its_data(view, monkeypatch, known):
-    assert "/var/lib/utopia-data" in backup.of(view.cluster)["config"]["local_folders"]
+    assert "/var/lib/utopia-data" in backup.of(view.cluster, backup.nodes(view.cluster)[0])["config"]["local_folders"]
     answer(view, monkeypatch, {"destination": "/mnt/backup", **known})
     monkeypatch.setattr(status, "logins", lambda _env: view.logins)
     expected = ["admin-1: /mnt/backup is on the same disk as /var/lib/utopia-data"] * bool(known.get("same_disk"))
