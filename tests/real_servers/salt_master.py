@@ -33,6 +33,7 @@ def write_files(root, authority, port, own):
         **{f"{files.EXTENSIONS}/{name}": (text, 0o644) for name, text in files.extensions(paths.SALT).items()},
         **{f"{files.STATES}/_{name}": (text, 0o644) for name, text in files.extensions(paths.SALT).items()},
         "/run/utopia-salt-master/": (b"", 0o755),
+        "/var/run/": (b"", 0o755),  # of daemons that start together, the second would fail to create it
         **own,
     }
     more = {"root_dir": str(root), "publish_port": free_port(), "log_file": "/log", "sock_dir": "/s"}
