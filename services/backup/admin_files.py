@@ -23,6 +23,7 @@ def packed(settings: Settings) -> str:
         [part, each.key, base64.b64encode(b"".join(each.blocks)).decode(), each.facts]
         for part in _PARTS
         for each in parts.named(part).save(settings, lambda _text: None)
+        if isinstance(each, Source)  # these parts raise an error instead of a gap
     ]
     return json.dumps(streams)
 

@@ -168,7 +168,7 @@ def current(settings: Settings, now: float) -> dict[str, Any]:
 
 def _of_standby(settings: Settings) -> dict[str, Any]:
     """Return what replaces the judgements that only the writer can make."""
-    neutral = {"old": False, "failure": None, "retention": "", "archives": {}, "unread": ""}
+    neutral: dict[str, Any] = {"old": False, "failure": None, "retention": "", "archives": {}, "unread": ""}
     is_ready = not settings.is_second or admin_files.exist(settings)
     return {"state": "standby", "writes": False, "next": lease.is_next(settings), "ready": is_ready, **neutral}
 

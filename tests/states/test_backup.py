@@ -60,8 +60,11 @@ def test_consoles_agents_the_registry_and_the_exporter_know_it(rendered):
     def config(node, service_name):
         return json.loads(rendered[node]["files"][f"/etc/{service_name}/config.json"])
 
-    assert config("backed/control-1", "utopia-console")["backup"]["urls"] == ["https://10.20.0.10:8090"]
-    assert config("backed/agent-01", "utopia-data")["backups"] == ["10.20.0.10"]
+    both = ["10.20.0.10", "10.20.0.11"]
+    assert config("backed/control-1", "utopia-console")["backup"]["urls"] == [f"https://{each}:8090" for each in both]
+    assert config("backed/agent-01", "utopia-data")["backups"] == both
+    second = service.parse(config("backed/control-1", "utopia-backup"), CONFIG)
+    assert (second.peer, second.is_second) == ("10.20.0.10:8090", True)
     assert config("backed/admin-1", "utopia-registry")["backup_login_file"] in rendered["backed/admin-1"]["files"]
     assert config("backed/admin-1", "utopia-exporter")["relays"]["backup"]["url"] == "https://10.20.0.10:8090/metrics"
 

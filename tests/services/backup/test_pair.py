@@ -134,6 +134,8 @@ def test_without_an_election_both_read_and_neither_writes(pair):
     first.serve(pair.stack)
     eventually(lambda: not admin_files.exist(second.settings), SECONDS, "the second keeps its copy")
     assert first.metrics()["utopia_backup_leader"] == "1.0"
+    archive = json.loads(first.get("/v1/apps/shop/db/archive", login=pair.platform.console)[1])  # as a new admin node
+    assert (archive["saved"], archive["periods"]) == (start + 50, [{"from": start, "until": start + 50}])
 
 
 @pytest.mark.nightly

@@ -210,7 +210,7 @@ def test_damage_that_a_restore_finds_elsewhere_reaches_the_admin_node(tmp_path, 
     first = (site := Site(tmp_path)).take()
     cluster = config.load(with_backup(tmp_path, {"destination": str(site.destination)}))
     monkeypatch.setattr(paths, "cache_dir", lambda: tmp_path / "cache")
-    monkeypatch.setattr(service, "_call", lambda _context, words, _progress: site.run(*words))
+    monkeypatch.setattr(service, "_call", lambda _context, _node, words, _progress: site.run(*words))
     harm_snapshot(site, "data", first.of("state")[0].snapshot, "changed")
     with pytest.raises(BackupError, match="cannot be restored"):
         Reader(site.settings.access, print, env=cluster.env).verify(first, ["state"])

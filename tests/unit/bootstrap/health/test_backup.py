@@ -78,9 +78,8 @@ def test_data_beside_its_only_backups_is_a_problem(monkeypatch, destination, adm
 
 
 def test_a_destination_that_no_run_has_applied_is_a_problem(tmp_path: Path) -> None:
-    (row,) = backup.check(View(config.load(with_backup(tmp_path))))
-    assert row.wrong
-    assert row.next_step.startswith("bootstrap cluster")
+    rows = backup.check(View(config.load(with_backup(tmp_path))))
+    assert {(row.wrong, row.next_step.startswith("bootstrap cluster")) for row in rows} == {(True, True)}
 
 
 @pytest.mark.parametrize("given", [{}, {"read_back": True}, {"read_back": False}])
@@ -96,9 +95,8 @@ STANDBY = WELL | {"writes": False, "next": False, "ready": True}
 
 def with_more_roles(tmp_path: Path, settings: dict[str, str] | None, *roles: str) -> View:
     cluster = config.load(with_backup(tmp_path, settings))
-    other = cluster.with_role("zookeeper")[0]
-    nodes = (replace(node, roles=(*node.roles, *roles)) if node is other else node for node in cluster.nodes)
-    return View(replace(cluster, nodes=tuple(nodes)), logins={backup.SECRET: ("operator", "")})
+    nodes = (*cluster.with_role("admin"), replace(cluster.with_role("zookeeper")[0], roles=roles))
+    return View(replace(cluster, nodes=nodes), logins={backup.SECRET: ("operator", "")})
 
 
 @pytest.mark.parametrize(

@@ -61,13 +61,14 @@ def test_elsewhere_nothing_has_the_role_or_its_secrets() -> None:
         ({"destination": "sftp:u@nas.example.com:/b", "host_key": HOST_KEY}, {backup.SSH_KEY}),
     ],
 )
-def test_only_the_admin_node_gets_the_secrets_of_its_kind_of_destination(
+def test_only_its_nodes_get_the_secrets_of_its_kind_of_destination(
     tmp_path: Path, settings: dict[str, Any], given: set[str]
 ) -> None:
     made = plan.make(config.load(with_backup(tmp_path, settings)))
     found = {(node, name) for node, names in made.secrets.items() for name in names if name.startswith("given-")}
-    assert found == {("admin-1", name) for name in {backup.PASSWORD, *given}}
-    assert [node for node, pillar in made.node_pillar.items() if "backup" in pillar] == ["admin-1"]
+    nodes = ["admin-1", "control-1"] if given else ["admin-1"]
+    assert found == {(node, name) for node in nodes for name in {backup.PASSWORD, *given}}
+    assert [node for node, pillar in made.node_pillar.items() if "backup" in pillar] == nodes
     assert settings_of(made).destination == settings["destination"]
 
 
