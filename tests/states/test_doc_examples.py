@@ -49,7 +49,8 @@ def complete(topology, example, folder):
     if "fluentd" in settings or "log-aggregator" in str(example.get("nodes")):
         topology["providers"] = {"logs": "fluentd"}
     if providers.get("monitoring") == "newrelic" or "monitoring" not in example.get("everywhere", ["monitoring"]):
-        topology["nodes"]["admin-1"]["roles"].remove("alerts")
+        for node in ("admin-1", "control-1"):
+            topology["nodes"][node]["roles"].remove("alerts")
     if providers.get("monitoring") == "newrelic":
         merge(topology, {"settings": {"newrelic-infra": {"key_fingerprint": "AB" * 20}}})
     releases = {"file": "es.zip", "sha256": CHECKSUM, "sources": [{"url": "https://files.example.com/es.zip"}]}

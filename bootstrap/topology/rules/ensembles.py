@@ -11,6 +11,7 @@ from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, Role
 from bootstrap.topology.rules.ensemble_steps import ZOOKEEPER, is_a_step
 from utopia_lib.model.names import some
 
+_PAIR = (1, 2)  # the counts of a role whose second node needs no majority
 _HIGHEST_ID = 255
 
 
@@ -150,7 +151,9 @@ def spare(draft: Draft) -> Iterator[FileFinding]:
     for role in draft.roles.values():
         found = [name for _, name in draft.with_role(role.name)]
         if len(found) == 1 and role.counts != (1,) and role.name not in supporting and not role.added:
-            ensemble = len(role.counts) > 1 and not role.folder
+            if role.counts == _PAIR and not role.folder and len(list(draft.with_role("zookeeper"))) < 3:
+                continue  # the cluster does not survive each loss anyway, and that has its warning
+            ensemble = len(role.counts) > 1 and role.counts != _PAIR and not role.folder
             yield draft.finding(
                 ("nodes",),
                 found[0],

@@ -38,13 +38,16 @@ versions: {}
 everywhere: [logs, monitoring]
 
 nodes:
-  # Salt master, its API and the artifact server, and Prometheus with its alerts. If this node is down, applications keep
-  # running, but you cannot change the platform and get no alerts.
+  # Salt master, its API and the artifact server, and one of two registries and two Prometheus servers. If this node is
+  # down, applications keep running and developers deploy, but you cannot change the platform.
   admin-1: {address: 10.20.0.10, roles: [admin, alerts, registry]}
 
   # Three control nodes tolerate one failure, five tolerate two. Never use two or four.
   # A node keeps its zookeeper_id for life. Never give an id to another node.
-  control-1: {address: 10.20.0.11, roles: [zookeeper, mesos-master, marathon, elasticsearch, console], zookeeper_id: 1}
+  control-1:
+    address: 10.20.0.11
+    roles: [zookeeper, mesos-master, marathon, elasticsearch, console, alerts, registry]
+    zookeeper_id: 1
   control-2: {address: 10.20.0.12, roles: [zookeeper, mesos-master, marathon, elasticsearch, console], zookeeper_id: 2}
   control-3: {address: 10.20.0.13, roles: [zookeeper, mesos-master, marathon, elasticsearch, console], zookeeper_id: 3}
 

@@ -3,16 +3,38 @@ groups:
 - name: nodes
   rules:
   - alert: NodeDown
+    for: 15s
+    labels: {severity: critical}
+    annotations:
+      summary: "{{ $labels.node }} is dead or cut off{{ with $labels.stopped }}. No other host has its roles {{ . }}{{ end }}{{ range printf `max by (app, kind) ((utopia_app_data{host=%[1]q} or (last_over_time(utopia_app_data{host=%[1]q}[10m]) unless on () utopia_runs_active_gauge)))` $labels.node | query | sortByLabel \"app\" }}. The {{ .Labels.kind }} {{ .Labels.app }} is down with its data{{ end }}"
+      runbook: "bootstrap status --env local; start the machine again. If it is lost; bootstrap node replace --env local {{ $labels.node }} --address NEW_ADDRESS"
+      routine: an operation can cause this
+    expr: >-
+      ((max by (node, stopped) (label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "node", "$1", "host", "(.+)")) and on (node) up{job="utopia"} == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_active[10m]) == 1
+      or ((max by (node, stopped) (label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "node", "$1", "host", "(.+)")) and on (node) up{job="utopia"} == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NodeDown",alertstate="firing"}
+      or count_over_time((0 * ((max by (node, stopped) (label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "node", "$1", "host", "(.+)")) and on (node) up{job="utopia"} == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_active[10m]) == 1)[30m:1m]) >= 30)
+  - alert: NodesUnreachable
+    for: 15s
+    labels: {severity: critical}
+    annotations:
+      summary: "{{ $labels.node }} cannot reach {{ printf \"%.0f\" $value }} of the 6 other hosts"
+      runbook: "either it is cut off, or most hosts are dead: bootstrap status --env local. Repair the network or start the machines, and replace none yet"
+      routine: an operation can cause this
+    expr: >-
+      (count by (node) ((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_active[10m]) == 1
+      or (count by (node) ((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NodesUnreachable",alertstate="firing"}
+      or count_over_time((0 * (count by (node) ((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_active[10m]) == 1)[30m:1m]) >= 30)
+  - alert: NoMetrics
     for: 10s
     labels: {severity: critical}
     annotations:
       summary: "{{ $labels.node }} sends no metrics"
-      runbook: "bootstrap status --env local; then bootstrap ssh --env local {{ $labels.node }} -- journalctl -u utopia-exporter, or start the machine again"
+      runbook: "bootstrap status --env local shows whether the host hangs; then bootstrap ssh --env local {{ $labels.node }} -- journalctl -u utopia-exporter"
       routine: an operation can cause this
     expr: >-
-      (up{job="utopia"} == 0) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (up{job="utopia"} == 0) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NodeDown",alertstate="firing"}
-      or count_over_time((0 * (up{job="utopia"} == 0) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((up{job="utopia"} == 0 unless on (node) label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "node", "$1", "host", "(.+)")) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((up{job="utopia"} == 0 unless on (node) label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "node", "$1", "host", "(.+)")) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NoMetrics",alertstate="firing"}
+      or count_over_time((0 * ((up{job="utopia"} == 0 unless on (node) label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "node", "$1", "host", "(.+)")) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: PartDown
     for: 10s
     labels: {severity: critical}
@@ -21,12 +43,12 @@ groups:
       runbook: "bootstrap ssh --env local {{ $labels.node }} -- journalctl -n 50 -u utopia-exporter has the reason; bootstrap cluster --env local starts stopped services"
       routine: an operation can cause this
     expr: >-
-      (utopia_part_up == 0 unless max_over_time(utopia_part_up{part="containers"}[10m]) == 1 or
-      (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (utopia_part_up == 0 unless max_over_time(utopia_part_up{part="containers"}[10m]) == 1 or
-      (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="PartDown",alertstate="firing"}
-      or count_over_time((0 * (utopia_part_up == 0 unless max_over_time(utopia_part_up{part="containers"}[10m]) == 1 or
-      (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((utopia_part_up == 0 unless max_over_time(utopia_part_up{part="containers"}[10m]) == 1 or
+      (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon|elasticsearch)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon|elasticsearch)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((utopia_part_up == 0 unless max_over_time(utopia_part_up{part="containers"}[10m]) == 1 or
+      (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon|elasticsearch)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon|elasticsearch)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="PartDown",alertstate="firing"}
+      or count_over_time((0 * ((utopia_part_up == 0 unless max_over_time(utopia_part_up{part="containers"}[10m]) == 1 or
+      (label_replace(up{job!~"utopia|prometheus|alertmanager"} == 0, "part", "/$1", "job", "(.+)") unless on (node) up{job="utopia"} == 0)) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon|elasticsearch)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon|elasticsearch)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: NodeProofFails
     for: 10s
     labels: {severity: warning}
@@ -35,9 +57,9 @@ groups:
       runbook: "bootstrap status --env local has the reason; bootstrap cluster --env local repairs it, or says how"
       routine: an operation can cause this
     expr: >-
-      (utopia_proof_step_failed == 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (utopia_proof_step_failed == 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NodeProofFails",alertstate="firing"}
-      or count_over_time((0 * (utopia_proof_step_failed == 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((utopia_proof_step_failed == 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(registry|ingress)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(registry|ingress)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((utopia_proof_step_failed == 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(registry|ingress)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(registry|ingress)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NodeProofFails",alertstate="firing"}
+      or count_over_time((0 * ((utopia_proof_step_failed == 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(registry|ingress)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(registry|ingress)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: DiskFilling
     for: 10s
     labels: {severity: critical}
@@ -150,9 +172,9 @@ groups:
       runbook: "bootstrap cluster --env local issues a new one"
       routine: an operation can cause this
     expr: >-
-      (utopia_certificate_valid == 0) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (utopia_certificate_valid == 0) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="CertificateInvalid",alertstate="firing"}
-      or count_over_time((0 * (utopia_certificate_valid == 0) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((utopia_certificate_valid == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((utopia_certificate_valid == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="CertificateInvalid",alertstate="firing"}
+      or count_over_time((0 * ((utopia_certificate_valid == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
 - name: hosts
   rules:
   - alert: SecurityUpdatesDue
@@ -206,9 +228,9 @@ groups:
       runbook: "bootstrap status --env local; more than one: ids or member lists differ. Compare `conf` of the members, and restart none of them"
       routine: an operation can cause this
     expr: >-
-      (sum(zookeeper_server_state{state=~"leader|standalone"}) > 1 or (sum(zookeeper_server_state) or vector(0)) == 0) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (sum(zookeeper_server_state{state=~"leader|standalone"}) > 1 or (sum(zookeeper_server_state) or vector(0)) == 0) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ZooKeeperNoLeader",alertstate="firing"}
-      or count_over_time((0 * (sum(zookeeper_server_state{state=~"leader|standalone"}) > 1 or (sum(zookeeper_server_state) or vector(0)) == 0) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((sum(zookeeper_server_state{state=~"leader|standalone"}) > 1 or (sum(zookeeper_server_state) or vector(0)) == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((sum(zookeeper_server_state{state=~"leader|standalone"}) > 1 or (sum(zookeeper_server_state) or vector(0)) == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ZooKeeperNoLeader",alertstate="firing"}
+      or count_over_time((0 * ((sum(zookeeper_server_state{state=~"leader|standalone"}) > 1 or (sum(zookeeper_server_state) or vector(0)) == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ZooKeeperMemberMissing
     for: 10s
     labels: {severity: warning}
@@ -217,9 +239,9 @@ groups:
       runbook: "bootstrap status --env local names the missing one; after another failure there may be no quorum"
       routine: an operation can cause this
     expr: >-
-      ((sum(zookeeper_server_state == 1) or vector(0)) < 3) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or ((sum(zookeeper_server_state == 1) or vector(0)) < 3) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ZooKeeperMemberMissing",alertstate="firing"}
-      or count_over_time((0 * ((sum(zookeeper_server_state == 1) or vector(0)) < 3) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      (((sum(zookeeper_server_state == 1) or vector(0)) + (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(zookeeper)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(zookeeper)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0)) < 3) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (((sum(zookeeper_server_state == 1) or vector(0)) + (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(zookeeper)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(zookeeper)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0)) < 3) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ZooKeeperMemberMissing",alertstate="firing"}
+      or count_over_time((0 * (((sum(zookeeper_server_state == 1) or vector(0)) + (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(zookeeper)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(zookeeper)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0)) < 3) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ZooKeeperDataLarge
     for: 10s
     labels: {severity: warning}
@@ -238,20 +260,23 @@ groups:
       runbook: "bootstrap status --env local names the masters that fail; often there is no quorum of ZooKeeper or of the replicated log"
       routine: an operation can cause this
     expr: >-
-      ((sum(mesos_master_elected) or vector(0)) != 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or ((sum(mesos_master_elected) or vector(0)) != 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="MesosNoLeader",alertstate="firing"}
-      or count_over_time((0 * ((sum(mesos_master_elected) or vector(0)) != 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      (((sum(mesos_master_elected) or vector(0)) != 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (((sum(mesos_master_elected) or vector(0)) != 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="MesosNoLeader",alertstate="firing"}
+      or count_over_time((0 * (((sum(mesos_master_elected) or vector(0)) != 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: MesosRegistryNotWhole
     for: 10s
     labels: {severity: critical}
     annotations:
-      summary: "a Mesos master has the quorum for {{ printf \"%.0f\" $value }} masters, and the topology has another number"
-      runbook: "never start more masters than the topology file has: bootstrap validate --env local, then bootstrap cluster --env local"
+      summary: "{{ printf \"%.0f\" $value }} Mesos masters share the registry, and the topology has 3"
+      runbook: "bootstrap status --env local names a missing one. If there are too many, stop those that the topology lacks"
       routine: an operation can cause this
     expr: >-
-      (max(mesos_registrar_log_ensemble_size) != 3) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (max(mesos_registrar_log_ensemble_size) != 3) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="MesosRegistryNotWhole",alertstate="firing"}
-      or count_over_time((0 * (max(mesos_registrar_log_ensemble_size) != 3) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((max(mesos_registrar_log_ensemble_size) > 3
+      or max(mesos_registrar_log_ensemble_size) < 3 - (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-master)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-master)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0))) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((max(mesos_registrar_log_ensemble_size) > 3
+      or max(mesos_registrar_log_ensemble_size) < 3 - (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-master)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-master)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0))) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="MesosRegistryNotWhole",alertstate="firing"}
+      or count_over_time((0 * ((max(mesos_registrar_log_ensemble_size) > 3
+      or max(mesos_registrar_log_ensemble_size) < 3 - (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-master)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-master)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0))) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: AgentGone
     for: 10s
     labels: {severity: critical}
@@ -260,20 +285,20 @@ groups:
       runbook: "bootstrap status --env local names the others, and the command for their logs. After a change of resources or attributes, an agent must be drained first. Also compare `hostname -I` with /etc/hosts"
       routine: an operation can cause this
     expr: >-
-      (max(mesos_master_slaves_active) < 2) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (max(mesos_master_slaves_active) < 2) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="AgentGone",alertstate="firing"}
-      or count_over_time((0 * (max(mesos_master_slaves_active) < 2) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((max(mesos_master_slaves_active) < 2 - (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0))) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((max(mesos_master_slaves_active) < 2 - (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0))) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="AgentGone",alertstate="firing"}
+      or count_over_time((0 * ((max(mesos_master_slaves_active) < 2 - (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0))) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: AgentsUnreachable
     for: 10s
     labels: {severity: critical}
     annotations:
       summary: "unreachable Mesos agents: {{ printf \"%.0f\" $value }}"
-      runbook: "a network partition: do not restart masters, tasks keep running and return with their agents; bootstrap status --env local"
+      runbook: "bootstrap status --env local names them. They hang, or the network is split: do not restart masters, tasks keep running and return with their agents"
       routine: an operation can cause this
     expr: >-
-      (max(mesos_master_slaves_unreachable) > 0 unless max(mesos_master_slaves_active) >= 2) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (max(mesos_master_slaves_unreachable) > 0 unless max(mesos_master_slaves_active) >= 2) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="AgentsUnreachable",alertstate="firing"}
-      or count_over_time((0 * (max(mesos_master_slaves_unreachable) > 0 unless max(mesos_master_slaves_active) >= 2) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((max(mesos_master_slaves_unreachable) > 0 unless max(mesos_master_slaves_active) >= 2 - (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0))) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((max(mesos_master_slaves_unreachable) > 0 unless max(mesos_master_slaves_active) >= 2 - (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0))) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="AgentsUnreachable",alertstate="firing"}
+      or count_over_time((0 * ((max(mesos_master_slaves_unreachable) > 0 unless max(mesos_master_slaves_active) >= 2 - (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0))) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: TasksLost
     for: 10s
     labels: {severity: warning}
@@ -282,7 +307,7 @@ groups:
       runbook: "bootstrap status --env local; if agents returned too late, raise the flag agent_ping_timeout of mesos-master"
     expr: >-
       sum(increase(mesos_master_tasks_lost[10m])) + sum(increase(mesos_master_tasks_gone[10m])) > 5
-      unless on () max_over_time(utopia_operation_running[10m]) == 1
+      unless on () max_over_time(utopia_operation_running[10m]) == 1 unless on () last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"}[15m])
   - alert: OrphanContainers
     for: 10s
     labels: {severity: warning}
@@ -301,9 +326,9 @@ groups:
       runbook: "bootstrap status --env local has the command for its log; docs/reference/scheduler.md explains its exit status"
       routine: an operation can cause this
     expr: >-
-      ((max(up{job="marathon"}) or vector(0)) == 0) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or ((max(up{job="marathon"}) or vector(0)) == 0) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="MarathonAway",alertstate="firing"}
-      or count_over_time((0 * ((max(up{job="marathon"}) or vector(0)) == 0) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      (((max(up{job="marathon"}) or vector(0)) == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (((max(up{job="marathon"}) or vector(0)) == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="MarathonAway",alertstate="firing"}
+      or count_over_time((0 * (((max(up{job="marathon"}) or vector(0)) == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: FrameworkGone
     for: 10s
     labels: {severity: critical}
@@ -312,9 +337,9 @@ groups:
       runbook: "repair ZooKeeper and Marathon first. Only if Marathon runs and its id is lost or removed, restore /marathon from a backup, never delete it"
       routine: an operation can cause this
     expr: >-
-      (max(mesos_master_frameworks_active) < 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (max(mesos_master_frameworks_active) < 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="FrameworkGone",alertstate="firing"}
-      or count_over_time((0 * (max(mesos_master_frameworks_active) < 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((max(mesos_master_frameworks_active) < 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((max(mesos_master_frameworks_active) < 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="FrameworkGone",alertstate="firing"}
+      or count_over_time((0 * ((max(mesos_master_frameworks_active) < 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: StoreLost
     for: 10s
     labels: {severity: critical}
@@ -323,9 +348,9 @@ groups:
       runbook: "applications keep running, but none is started or changed: bootstrap status --env local has the way out"
       routine: an operation can cause this
     expr: >-
-      (max(utopia_store_lost_gauge) == 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (max(utopia_store_lost_gauge) == 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="StoreLost",alertstate="firing"}
-      or count_over_time((0 * (max(utopia_store_lost_gauge) == 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((max(utopia_store_lost_gauge) == 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((max(utopia_store_lost_gauge) == 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="StoreLost",alertstate="firing"}
+      or count_over_time((0 * ((max(utopia_store_lost_gauge) == 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: DeploymentStuck
     for: 10s
     labels: {severity: warning}
@@ -346,7 +371,7 @@ groups:
       round(sum by (app) (increase(utopia_app_crashes_total{app!~".*-preview--.*"}[10m]))) > 5
       or (round(sum by (app) (increase(utopia_app_started_total{app!~".*:runs|.*-preview--.*"}[10m]))) > 5
       unless on () (changes(marathon_deployments_counter[15m]) > 0 or max_over_time(marathon_deployments_active_gauge[15m]) > 0
-      or max_over_time(utopia_drains_instances_gauge[15m]) > 0 or max_over_time(utopia_operation_running[15m]) == 1))
+      or max_over_time(utopia_drains_instances_gauge[15m]) > 0 or max_over_time(utopia_operation_running[15m]) == 1 or last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(mesos-agent)(,.*)?"}[15m])))
   - alert: ApplicationMemory
     for: 10s
     labels: {severity: warning}
@@ -382,12 +407,12 @@ groups:
       runbook: "bootstrap ssh --env local {{ $labels.node }} -- journalctl -n 50 -u utopia-router; HAProxy keeps its last configuration"
       routine: an operation can cause this
     expr: >-
-      (utopia_router_view_age_seconds > 150
-      or time() - utopia_router_start_time_seconds > 150 and utopia_router_view_age_seconds != utopia_router_view_age_seconds) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (utopia_router_view_age_seconds > 150
-      or time() - utopia_router_start_time_seconds > 150 and utopia_router_view_age_seconds != utopia_router_view_age_seconds) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="RouterStale",alertstate="firing"}
-      or count_over_time((0 * (utopia_router_view_age_seconds > 150
-      or time() - utopia_router_start_time_seconds > 150 and utopia_router_view_age_seconds != utopia_router_view_age_seconds) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((utopia_router_view_age_seconds > 150
+      or time() - utopia_router_start_time_seconds > 150 and utopia_router_view_age_seconds != utopia_router_view_age_seconds) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((utopia_router_view_age_seconds > 150
+      or time() - utopia_router_start_time_seconds > 150 and utopia_router_view_age_seconds != utopia_router_view_age_seconds) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="RouterStale",alertstate="firing"}
+      or count_over_time((0 * ((utopia_router_view_age_seconds > 150
+      or time() - utopia_router_start_time_seconds > 150 and utopia_router_view_age_seconds != utopia_router_view_age_seconds) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(zookeeper|mesos-master|marathon)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: RouterNotApplied
     for: 10s
     labels: {severity: critical}
@@ -396,9 +421,9 @@ groups:
       runbook: "bootstrap ssh --env local {{ $labels.node }} -- journalctl -n 50 -u utopia-router has the last error"
       routine: an operation can cause this
     expr: >-
-      (utopia_router_applied == 0 unless increase(utopia_router_reloads_total[1m]) > 0) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (utopia_router_applied == 0 unless increase(utopia_router_reloads_total[1m]) > 0) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="RouterNotApplied",alertstate="firing"}
-      or count_over_time((0 * (utopia_router_applied == 0 unless increase(utopia_router_reloads_total[1m]) > 0) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((utopia_router_applied == 0 unless increase(utopia_router_reloads_total[1m]) > 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((utopia_router_applied == 0 unless increase(utopia_router_reloads_total[1m]) > 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="RouterNotApplied",alertstate="firing"}
+      or count_over_time((0 * ((utopia_router_applied == 0 unless increase(utopia_router_reloads_total[1m]) > 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ReloadsFail
     for: 10s
     labels: {severity: warning}
@@ -428,6 +453,7 @@ groups:
       and sum by (node) (increase(haproxy_frontend_http_responses_total{code="5xx"}[5m]) or -increase(haproxy_backend_http_responses_total{code="5xx",proxy="maintenance"}[5m])) >= 10
       and sum by (node) (increase(haproxy_frontend_http_responses_total{code="5xx"}[2m]) or -increase(haproxy_backend_http_responses_total{code="5xx",proxy="maintenance"}[2m])) >= 1
       and sum by (node) (increase(haproxy_frontend_http_responses_total{code="5xx"}[2m] offset 3m) or -increase(haproxy_backend_http_responses_total{code="5xx",proxy="maintenance"}[2m] offset 3m)) >= 1
+      unless on () (last_over_time(utopia_app_data[6m]) and on (host) (utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)))
 - name: logs
   rules:
   - alert: ElasticsearchRed
@@ -438,9 +464,9 @@ groups:
       runbook: "bootstrap status --env local; start the member that has them, then GET /_cluster/allocation/explain"
       routine: an operation can cause this
     expr: >-
-      (max(elasticsearch_cluster_health_status{color="red"}) == 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (max(elasticsearch_cluster_health_status{color="red"}) == 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ElasticsearchRed",alertstate="firing"}
-      or count_over_time((0 * (max(elasticsearch_cluster_health_status{color="red"}) == 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((max(elasticsearch_cluster_health_status{color="red"}) == 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((max(elasticsearch_cluster_health_status{color="red"}) == 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ElasticsearchRed",alertstate="firing"}
+      or count_over_time((0 * ((max(elasticsearch_cluster_health_status{color="red"}) == 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ElasticsearchYellow
     for: 10s
     labels: {severity: warning}
@@ -449,9 +475,9 @@ groups:
       runbook: "GET /_cluster/allocation/explain; a member is missing, or disks are above the watermark"
       routine: an operation can cause this
     expr: >-
-      (max(elasticsearch_cluster_health_status{color="yellow"}) == 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (max(elasticsearch_cluster_health_status{color="yellow"}) == 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ElasticsearchYellow",alertstate="firing"}
-      or count_over_time((0 * (max(elasticsearch_cluster_health_status{color="yellow"}) == 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((max(elasticsearch_cluster_health_status{color="yellow"}) == 1 unless on () (utopia_host_silent{node="admin-1",roles=~"(.* )?(elasticsearch)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(elasticsearch)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((max(elasticsearch_cluster_health_status{color="yellow"}) == 1 unless on () (utopia_host_silent{node="admin-1",roles=~"(.* )?(elasticsearch)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(elasticsearch)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ElasticsearchYellow",alertstate="firing"}
+      or count_over_time((0 * ((max(elasticsearch_cluster_health_status{color="yellow"}) == 1 unless on () (utopia_host_silent{node="admin-1",roles=~"(.* )?(elasticsearch)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(elasticsearch)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ElasticsearchSplit
     for: 10s
     labels: {severity: critical}
@@ -460,9 +486,9 @@ groups:
       runbook: "bootstrap status --env local. If the other members run, it has formed a cluster of its own: stop it"
       routine: an operation can cause this
     expr: >-
-      (elasticsearch_cluster_health_number_of_nodes < 1.5) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (elasticsearch_cluster_health_number_of_nodes < 1.5) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ElasticsearchSplit",alertstate="firing"}
-      or count_over_time((0 * (elasticsearch_cluster_health_number_of_nodes < 1.5) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((elasticsearch_cluster_health_number_of_nodes < 1.5) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((elasticsearch_cluster_health_number_of_nodes < 1.5) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="ElasticsearchSplit",alertstate="firing"}
+      or count_over_time((0 * ((elasticsearch_cluster_health_number_of_nodes < 1.5) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ElasticsearchDiskFull
     for: 10s
     labels: {severity: critical}
@@ -545,9 +571,9 @@ groups:
       runbook: "bootstrap ssh --env local {{ $labels.node }} -- journalctl -u access-log -u access-log-sender; if it shows no cause, restart both units"
       routine: an operation can cause this
     expr: >-
-      (utopia_access_log_stuck == 1) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (utopia_access_log_stuck == 1) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="AccessLogStuck",alertstate="firing"}
-      or count_over_time((0 * (utopia_access_log_stuck == 1) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((utopia_access_log_stuck == 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(elasticsearch|log-aggregator)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(elasticsearch|log-aggregator)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((utopia_access_log_stuck == 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(elasticsearch|log-aggregator)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(elasticsearch|log-aggregator)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="AccessLogStuck",alertstate="firing"}
+      or count_over_time((0 * ((utopia_access_log_stuck == 1) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(elasticsearch|log-aggregator)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(elasticsearch|log-aggregator)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: LogsWait
     for: 10s
     labels: {severity: warning}
@@ -556,9 +582,9 @@ groups:
       runbook: "Elasticsearch is slow or does not answer: bootstrap status --env local; the buffer on disk is limited"
       routine: an operation can cause this
     expr: >-
-      (utopia_log_lines_waiting > 10000 or utopia_log_buffer_full_share > 0.5) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (utopia_log_lines_waiting > 10000 or utopia_log_buffer_full_share > 0.5) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="LogsWait",alertstate="firing"}
-      or count_over_time((0 * (utopia_log_lines_waiting > 10000 or utopia_log_buffer_full_share > 0.5) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      ((utopia_log_lines_waiting > 10000 or utopia_log_buffer_full_share > 0.5) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(elasticsearch|log-aggregator)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(elasticsearch|log-aggregator)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((utopia_log_lines_waiting > 10000 or utopia_log_buffer_full_share > 0.5) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(elasticsearch|log-aggregator)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(elasticsearch|log-aggregator)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="LogsWait",alertstate="firing"}
+      or count_over_time((0 * ((utopia_log_lines_waiting > 10000 or utopia_log_buffer_full_share > 0.5) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(elasticsearch|log-aggregator)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(elasticsearch|log-aggregator)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: LogsFull
     for: 10s
     labels: {severity: critical}
@@ -575,18 +601,21 @@ groups:
       runbook: "lines from there do not reach the log index: bootstrap ssh --env local {{ $labels.source }} -- systemctl status log-canary, then the shipper, then Elasticsearch"
       routine: an operation can cause this
     expr: >-
-      (time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-1|agent-2|edge-1"}) > 600
+      ((time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-1|agent-2|edge-1"}) > 600
+      unless on (source) label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "source", "$1", "host", "(.+)")
       unless on (source) (label_replace(utopia_log_lines_waiting > 10000 and increase(utopia_access_log_sent_total[5m]) > 0, "source", "$1", "node", "(.+)")
       and on (source) time() - utopia_log_canary_found_seconds < 1800)
       or 86400 * count by (source) (label_replace(utopia_part_up{part="log-shipper"}, "source", "$1", "node", "(.+)"))
-      and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) unless on () last_over_time(utopia_operation_running[5m]) == 1
-      or (time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-1|agent-2|edge-1"}) > 600
+      and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(log-aggregator)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(log-aggregator)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-1|agent-2|edge-1"}) > 600
+      unless on (source) label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "source", "$1", "host", "(.+)")
       unless on (source) (label_replace(utopia_log_lines_waiting > 10000 and increase(utopia_access_log_sent_total[5m]) > 0, "source", "$1", "node", "(.+)")
       and on (source) time() - utopia_log_canary_found_seconds < 1800)
       or 86400 * count by (source) (label_replace(utopia_part_up{part="log-shipper"}, "source", "$1", "node", "(.+)"))
-      and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NoCanary",alertstate="firing"}
-      or count_over_time((0 * (time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-1|agent-2|edge-1"}) > 600
+      and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(log-aggregator)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(log-aggregator)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NoCanary",alertstate="firing"}
+      or count_over_time((0 * ((time() - max by (source) (utopia_log_canary_found_seconds{source=~"admin-1|control-1|control-2|control-3|agent-1|agent-2|edge-1"}) > 600
+      unless on (source) label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "source", "$1", "host", "(.+)")
       unless on (source) (label_replace(utopia_log_lines_waiting > 10000 and increase(utopia_access_log_sent_total[5m]) > 0, "source", "$1", "node", "(.+)")
       and on (source) time() - utopia_log_canary_found_seconds < 1800)
       or 86400 * count by (source) (label_replace(utopia_part_up{part="log-shipper"}, "source", "$1", "node", "(.+)"))
-      and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+      and on () utopia_part_up{part="log-index"} == 1 unless on (source) utopia_log_canary_found_seconds) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(log-aggregator)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(log-aggregator)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)

@@ -10,18 +10,19 @@ alerting:
   - scheme: https
     basic_auth: {username: operator, password_file: /etc/prometheus/operator-password}
     tls_config: {ca_file: /etc/utopia/ca.crt}
-    static_configs: [{targets: ["10.20.0.10:9093"]}]
+    timeout: 5s  # each batch waits this long for a dead one
+    static_configs: [{targets: ["10.20.0.10:9093", "10.20.0.11:9093"]}]
 scrape_configs:
   - job_name: prometheus
     scheme: https
     basic_auth: {username: operator, password_file: /etc/prometheus/operator-password}
     tls_config: {ca_file: /etc/utopia/ca.crt}
-    static_configs: [{targets: ["10.20.0.10:9090"], labels: {node: admin-1}}]
+    static_configs: [{targets: ["10.20.0.10:9090"], labels: {node: admin-1}}, {targets: ["10.20.0.11:9090"], labels: {node: control-1}}]
   - job_name: alertmanager
     scheme: https
     basic_auth: {username: operator, password_file: /etc/prometheus/operator-password}
     tls_config: {ca_file: /etc/utopia/ca.crt}
-    static_configs: [{targets: ["10.20.0.10:9093"], labels: {node: admin-1}}]
+    static_configs: [{targets: ["10.20.0.10:9093"], labels: {node: admin-1}}, {targets: ["10.20.0.11:9093"], labels: {node: control-1}}]
   - job_name: utopia
     scheme: https
     metrics_path: /metrics

@@ -24,7 +24,7 @@
       "node"
     ],
     "group_interval": "5m",
-    "group_wait": "30s",
+    "group_wait": "10s",
     "receiver": "nobody",
     "repeat_interval": "4h",
     "routes": []

@@ -1,0 +1,1 @@
+salt://node-proof/files/registry_detour.py

@@ -1,0 +1,1 @@
+salt://alertmanager/files/gossip.yml
