@@ -106,6 +106,7 @@ PARTS = {
     "nightly-others-loss": _e2e("production/loss", local=False),
     "nightly-others-growth": _e2e("production/growth", local=False),
     "nightly-others-moves": _e2e("production/moves", local=False),
+    "nightly-others-three": _e2e("production/three_hosts", local=False),
     "nightly-others-hosts": _e2e("hosts/bare_hosts", "hosts/installed", local=False),
     "nightly-others-network": _e2e("network/edge_address", local=False),
     "nightly-others-company": _e2e("network/certificates", "company/login", "company/services", local=False),

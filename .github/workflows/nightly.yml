@@ -67,6 +67,7 @@ jobs:
           - nightly-others-loss
           - nightly-others-growth
           - nightly-others-moves
+          - nightly-others-three
           - nightly-others-hosts
           - nightly-others-network
           - nightly-others-company

@@ -34,15 +34,19 @@ class Application:
 
     def utopia(self, words: str, *command: str, status: int | None = Exit.OK, given: str = "") -> str:
         """Run a command, check its exit status, and return its output."""
+        done = self.attempt(words, *command, given=given)
+        assert status in (None, done.returncode), f"$ utopia {words}\n{done.stdout[-3000:]}{done.stderr[-3000:]}"
+        return done.stdout
+
+    def attempt(self, words: str, *command: str, given: str = "") -> subprocess.CompletedProcess[str]:
+        """Run a command that may fail."""
         line = [sys.executable, "-m", "utopia.cli", *words.split(), "-e", self.environment]
         line += ["--", *command] if command else []
         done = subprocess.run(
             line, cwd=self.folder, input=given, capture_output=True, text=True, timeout=900, check=False
         )
-        shown = f"$ utopia {words}\n{done.stdout[-3000:]}{done.stderr[-3000:]}"
-        print(shown)  # noqa: T201 - for a failed test
-        assert status in (None, done.returncode), shown
-        return done.stdout
+        print(f"$ utopia {words}\n{done.stdout[-3000:]}{done.stderr[-3000:]}")  # noqa: T201 - for a failed test
+        return done
 
     def kill_after_acceptance(self, words: str) -> Any:
         """Run a command until the console has accepted its set, and return that set."""

@@ -31,7 +31,7 @@ class Production(BackupLab):
 
     hosts: BareHosts
 
-    def address(self, last: int) -> str:
+    def address(self, last: int | str) -> str:
         return self.hosts.network.replace("0/24", str(last))
 
     def on(self, node: str, command: str, *, check: bool = True, timeout: float = 60) -> str:
@@ -48,7 +48,7 @@ class Production(BackupLab):
 
         def write(document: dict[str, Any]) -> None:
             document["nodes"].setdefault(node, {}).update(address=self.address(last), **facts)
-            document["driver"].setdefault("hosts", {})[node] = {"host_key": _fingerprint(self.hosts, node)}
+            document["driver"].setdefault("hosts", {})[node] = {"host_key": fingerprint(self.hosts, node)}
 
         self.change(write)
 
@@ -76,7 +76,7 @@ class Production(BackupLab):
         return {"PATH": f"{folder}:{os.environ['PATH']}"}
 
 
-def _fingerprint(hosts: BareHosts, host: str) -> str:
+def fingerprint(hosts: BareHosts, host: str) -> str:
     return known_hosts.fingerprint(hosts.host_keys[host]).split()[1]
 
 
@@ -101,7 +101,7 @@ def written(story: Story, name: str, subnet: int, *options: str) -> Iterator[Pro
 
     def write() -> None:
         hosts = site.hosts
-        jump = f"--jump={hosts.jump_address}", f"--host-key={hosts.jump_address}={_fingerprint(hosts, JUMP)}"
+        jump = f"--jump={hosts.jump_address}", f"--host-key={hosts.jump_address}={fingerprint(hosts, JUMP)}"
         host = f"--host={USER}@{site.address(10)}", f"--key={hosts.key}"
         lab.bootstrap("init", name, *host, *jump, f"--domain={name}.test", "--lab", *options).expect()
         site.rent(FIRST, 10)

@@ -24,7 +24,7 @@ from clients.marathon_api import web_app
 from labs import growing, lab, timers
 from labs.backup_lab import BackupLab
 from labs.growing import FIRST
-from labs.next_day import without_alert
+from labs.next_day import expect_no_alert, without_alert
 from loads.steady_client import SteadyClient
 from loads.steady_load import APP, HOST, marathon_of, served, steady_load
 
@@ -209,8 +209,10 @@ def test_it_is_replaced_without_an_alert(site: BackupLab) -> None:
 
 def test_it_is_switched_off_and_removed_without_an_alert(site: BackupLab) -> None:
     docker("kill", lab.container(NAME, NEW))
-    with without_alert(site.spec):
-        site.run("node", "remove", NEW).expect()
+    seen = len(lab.events(NAME))
+    site.run("node", "remove", NEW).expect()
+    began = next(event["time"] for event in lab.events(NAME)[seen:] if event["event"] == "phase-start")
+    expect_no_alert(began + 15, site.spec)  # from the first scrape that shows the lock; before it, the host is lost
 
 
 def test_encryption_is_switched_off(site: BackupLab) -> None:
