@@ -23,6 +23,7 @@ def with_originals(folder: Path, settings: Mapping[str, Any] | None = None) -> s
     """Write production with the original programs, which need an operator's files and an account: `originals`."""
     document = _production()
     document["nodes"]["admin-1"]["roles"] = ["admin"]  # New Relic has alerts of its own
+    document["nodes"]["control-1"]["roles"] = [*document["nodes"]["control-2"]["roles"]]
     return _write(folder, "originals", document | {"providers": ORIGINALS, "settings": settings or {}})
 
 

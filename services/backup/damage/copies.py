@@ -24,7 +24,7 @@ def expect_none(records: Path, but: Collection[str]) -> None:
     for copy in list(records.glob(f"{FOLDER}/*/snapshots/*")):
         if copy.name not in but:
             (earlier := copy.parent.with_name(_EARLIER)).mkdir(exist_ok=True)
-            copy.replace(earlier / copy.name)
+            atomic.put(copy, earlier / copy.name)
 
 
 class Copies:

@@ -15,6 +15,7 @@ CONVERTERS = {"records/migration.py", "records/compare.py", "records/changes.py"
 SIMULATION = {"explain/placement.py", "platform/drains.py", "platform/mesos.py", "rollout/decide/stalled.py"}
 LINES = {
     "api/requests.py": 1,  # hides the values of variables
+    "explain/lost_host.py": 1,  # asks where the scheduler could place it
     "releases/draft.py": 1,  # adds labels
     "older/same_file.py": 1,  # for releases of 0.2.0
     "platform/marathon.py": 2,  # how many tasks to expect, and whether they get health results

@@ -49,6 +49,6 @@ def test_any_wrong_value_is_refused_or_usable(data: st.DataObject) -> None:
 
 
 def test_reading_needs_only_the_standard_library() -> None:
-    modules = "utopia_lib.backups.catalogue, utopia_lib.backups.lines, services.backup.parts.topology"
+    modules = "utopia_lib.backups.catalogue, utopia_lib.backups.lines, utopia_lib.backups.topology"
     done = subprocess.run([sys.executable, "-S", "-c", f"import {modules}"], cwd=paths.CHECKOUT, check=False)
     assert done.returncode == 0

@@ -43,7 +43,8 @@ def made(tmp_path, **keys):
 )
 def test_the_service_and_the_nodes_know_the_same_folders(tmp_path, keys, paths):
     found = made(tmp_path, **keys)
-    service_settings = settings.parse(backup.of(found.cluster)["config"] | {"lineage": "first"}, "test")
+    written = backup.of(found.cluster, backup.nodes(found.cluster)[0])
+    service_settings = settings.parse(written["config"] | {"lineage": "first"}, "test")
     assert [each.key for each in service_settings.roles] == [f"ledger/node-{n}{p}" for n in (1, 2, 3) for p in paths]
     pillar = found.node_pillar["node-2"]
     assert (pillar["role_data"]["config"]["folders"] if "role_data" in pillar else []) == paths

@@ -26,7 +26,8 @@ def context(tmp_path, monkeypatch):
     return SimpleNamespace(cluster=config.load(with_backup(tmp_path)), absent=set())
 
 
-def test_a_dead_admin_node_is_restored(context):
+def test_a_dead_admin_node_with_the_only_registry_is_restored(context):
+    context.cluster = replace(context.cluster, nodes=context.cluster.with_role("admin"))
     context.absent = {"admin-1"}
     (line,) = last_copies.refusals(context, list(last_copies._images(context, ["admin-1"])))
     assert "images: replace it from a backup with `bootstrap restore --part admin`" in line
@@ -37,9 +38,9 @@ def test_a_dead_admin_node_is_restored(context):
     [
         ({"a@1", "a:tag"}, {"a@1", "a@2"}, ""),
         (None, {"a@1"}, ""),
-        ({"a@1", "a@2"}, {"a@1"}, "agent-01 has not yet copied 1 of them"),
-        ({"a@1"}, None, "agent-01 is silent"),
-        (None, set(), "agent-01 lacks a live image"),
+        ({"a@1", "a@2"}, {"a@1"}, "control-1 has not yet copied 1 of them"),
+        ({"a@1"}, None, "control-1 is silent"),
+        (None, set(), "control-1 lacks a live image"),
     ],
 )
 def test_one_of_two_registries_may_leave_if_the_other_has_all(context, monkeypatch, first, second, refusal):
@@ -48,8 +49,7 @@ def test_one_of_two_registries_may_leave_if_the_other_has_all(context, monkeypat
             raise UnansweredError("is silent")
         return found
 
-    admin, other, *rest = context.cluster.nodes
-    context.cluster = replace(context.cluster, nodes=(admin, replace(other, roles=("registry",)), *rest))
+    admin, other = context.cluster.with_role("registry")
     context.secrets, context.authority = SimpleNamespace(value=str), SimpleNamespace(ca_path="")
     held = {str(admin.address): first, str(other.address): second}
     monkeypatch.setattr(registries.mesos, "read", read)

@@ -150,15 +150,15 @@ def test_a_persistent_volume_with_files_is_a_last_copy(context: Any) -> None:
 @pytest.mark.parametrize("dead", subsets("12"))
 @pytest.mark.parametrize("holders", subsets("12"))
 def test_backups_do_not_leave_with_a_former_admin_node(context, tmp_path, holders, dead):
-    names, folder = {"1": "control-1", "2": "admin-1"}, "/var/lib/backups"
+    names, folder = {"1": "control-2", "2": "admin-1"}, "/var/lib/backups"
     context.cluster = config.load(with_backup(tmp_path, {"destination": folder}))
     for each in holders:
         write(context, names[each], f"{folder}/config")
     context.lose({names[each]: "down" for each in dead})
-    found = reasons(context, "control-1", for_good=True)
+    found = reasons(context, "control-2", for_good=True)
     assert found.endswith("on admin-1, or add --accept-data-loss backup") == (holders == ("1",) and not dead)
-    assert reasons(context, "control-1", for_good=True, lost=["backup"]) == ""
-    assert reasons(context, "control-1", for_good=False) == ""
+    assert reasons(context, "control-2", for_good=True, lost=["backup"]) == ""
+    assert reasons(context, "control-2", for_good=False) == ""
 
 
 def test_the_scheduler_knows_the_data_of_a_dead_agent(context: Any) -> None:

@@ -96,7 +96,7 @@ def test_no_other_environment_than_originals_needs_files_of_the_operator(made, e
 
 
 def test_production_runs_the_same_programs_as_local(made) -> None:
-    names = ("admin-1", "control-1", "edge-1")
+    names = ("admin-1", "control-2", "edge-1")
     local, production = made("local"), made("prod")
     only_there = "utopia-backup"
     assert {name: [each for each in components(production, name) if each != only_there] for name in names} == {
