@@ -27,6 +27,7 @@ def of(cluster: Cluster) -> dict[str, Any]:
     backup = {"backup": BACKUP} if cluster.with_role("backup") else {}
     return {
         "host": host,
+        "address": str(cluster.with_role(ROLE)[0].address),  # for `plan --json`, and the site's own states
         "addresses": [str(node.address) for node in cluster.with_role(ROLE)],
         "port": site.port.number,
         "pull": f"{host}:{site.port.number}",

@@ -26,3 +26,8 @@
 - changelog: "| `update.stop` of a worker, or of an application without `port` |"
   lines: |
     first application, step 5: json.application.processes.worker.update.stop was null, is 60
+
+- changelog: "| the roles `registry` and `alerts` | can have two nodes"
+  lines: |
+    …: json.rules[].from was ["console", "operator"], is ["console", "alerts", "operator"]
+    several hosts, …nodes.control-1.roles was […], is […"alerts", "registry"]
