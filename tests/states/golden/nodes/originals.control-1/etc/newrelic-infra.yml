@@ -3,16 +3,14 @@
   "custom_attributes": {
     "environment": "originals",
     "node": "control-1",
-    "role_alerts": true,
     "role_console": true,
     "role_elasticsearch": true,
     "role_logs": true,
     "role_marathon": true,
     "role_mesos_master": true,
     "role_monitoring": true,
-    "role_registry": true,
     "role_zookeeper": true,
-    "roles": "zookeeper mesos-master marathon elasticsearch console alerts registry logs monitoring"
+    "roles": "zookeeper mesos-master marathon elasticsearch console logs monitoring"
   },
   "display_name": "control-1.prod.example.com",
   "enable_process_metrics": false,
