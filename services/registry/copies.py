@@ -57,7 +57,7 @@ class Copies:
         if not theirs.digest:
             async with self.writing:
                 if theirs > self.ledger.get(name):
-                    await self._delete(name)
+                    await self.delete(name)
                     self.ledger.bury([name], theirs.time)
             return
         async with self._pushes.request():
@@ -94,7 +94,8 @@ class Copies:
                 await self._storage.request("PUT", path, data=manifest.body, headers=kind, check=True)
                 self.ledger.stamp(name, latest.time)
 
-    async def _delete(self, name: str) -> None:
+    async def delete(self, name: str) -> None:
+        """Remove an image or a tag, without a record. Raise one of ERRORS."""
         repository, reference = parts_of(name)
         if "@" not in name:
             self.ledger.untag(name)

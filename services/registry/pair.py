@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import asyncio
+import hashlib
 import logging
 import re
 import secrets
 import time
 from collections.abc import Awaitable, Callable, Mapping
+from weakref import WeakValueDictionary
 
 import orjson
 from aiohttp import hdrs, web
 
 from services.registry import stock
 from services.registry.copies import ERRORS, Copies
-from services.registry.errors import RegistryError, invalid, unavailable
+from services.registry.errors import RegistryError, denied, invalid, unavailable
 from services.registry.ledger import Entry, name_of, parts_of
 from services.registry.peer import Peer
 from services.registry.relay import Relay
@@ -32,6 +34,7 @@ class Pair:
     def __init__(self, relay: Relay, peer: Peer, copies: Copies) -> None:
         self._relay, self._peer, self._copies, self._ledger = relay, peer, copies, copies.ledger
         self._state = secrets.token_hex(8)  # new at each start, because a change may have been interrupted
+        self._arriving = WeakValueDictionary[str, asyncio.Lock]()  # a failed push must not remove that of another
 
     async def close(self) -> None:
         """Close all connections."""
@@ -83,6 +86,10 @@ class Pair:
                 await self._copies.complete(repository, orjson.loads(content))
             except ERRORS as error:  # docker-registry gives the client the reason
                 log.info("cannot complete %s from %s: %s", name, self._peer.url, error)
+        if not is_restore:
+            image = name if "@" in name else name_of(repository, f"sha256:{hashlib.sha256(content).hexdigest()}")
+            async with self._arriving.setdefault(image, asyncio.Lock()):
+                await self._store_in_both(request, image, content)
         async with self._copies.writing:
             before = max(theirs, self._ledger.get(name)).time
             response = await self._relay.whole(request, content)
@@ -96,6 +103,32 @@ class Pair:
                 self._ledger.stamp(each, moment)
         await self._tell(sorted(times, key=lambda each: each != image))
         return response
+
+    async def _store_in_both(self, request: web.Request, image: str, content: bytes) -> None:
+        """Store a new image before its tag moves. If the other registry works but cannot, raise RegistryError.
+
+        A known image passes: to push it again is a repair, or a return to it.
+        """
+        async with self._copies.writing:
+            if (before := self._ledger.get(image)).digest:
+                return
+            if (
+                await self._relay.whole(request, content, "/v2/{}/manifests/{}".format(*parts_of(image)))
+            ).status != 201:
+                return  # the client gets the reason from its own request
+            self._ledger.stamp(image, max(time.time_ns(), before.time + _LATER))
+        reason = await self._peer.tell([image])
+        if reason and not self._peer.is_silent and await self._peer.has("/health"):
+            log.warning("%s is rejected, because %s cannot store it: %s", image, self._peer.url, reason)
+            try:
+                async with self._copies.writing:  # otherwise the next deployment would find it, and skip the push
+                    await self._copies.delete(image)
+            except ERRORS as error:
+                log.warning("cannot remove %s again: %s", image, error)
+            raise denied(
+                f"the image needs a copy in the other registry, {self._peer.url}, which cannot store it ({reason}). "
+                "Ask an operator to run `bootstrap status`, then push again. Rollbacks still work"
+            )
 
     async def _delete(self, request: web.Request, image: str) -> web.Response:
         theirs = await self._peer.entry(image)

@@ -97,7 +97,10 @@ class Peer:
             return str(error)
         finally:
             task.cancel()
-        return "" if answer.status == 204 else f"status {answer.status}: {answer.text[:300]}"
+        try:
+            return "" if answer.status == 204 else str(answer.json()["errors"][0]["message"])
+        except (ValueError, LookupError, TypeError):
+            return f"status {answer.status}: {answer.text[:300]}"
 
     def _is_gone(self) -> bool:
         return time.monotonic() - self._heard > _GONE_SECONDS

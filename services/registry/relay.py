@@ -67,9 +67,9 @@ class Relay:
             return True
         return answer.status != 200
 
-    async def whole(self, request: web.Request, body: bytes | None) -> web.Response:
+    async def whole(self, request: web.Request, body: bytes | None, path: str = "") -> web.Response:
         """Send a small request to docker-registry, and return its answer unsent. Raise RegistryError."""
-        url = self._storage.with_path(request.path)
+        url = self._storage.with_path(path or request.path)
         try:
             answer = await self._client.request(request.method, url, headers=_passed(request.headers), data=body)
         except http.RequestError as error:

@@ -249,6 +249,27 @@ def test_a_broken_storage_fails_no_push_to_the_other(pair):
     wait_for(second, "1", image)
 
 
+def test_a_new_image_is_rejected_while_the_other_cannot_store_it(pair):
+    first, second, ann = pair
+    old = push(first, ann, CART, "live", b"one")
+    uploads = second.folder / "docker/registry/v2/repositories" / CART / "_uploads"
+    shutil.rmtree(uploads)
+    uploads.touch()  # no layer can be stored, as on a full disk
+    for _ in range(2):
+        with pytest.raises(
+            AssertionError, match=f"other registry, https://{second.name}.*cannot copy.*bootstrap status"
+        ):
+            push(first, ann, CART, "live", b"two")
+        assert Ledger(str(first.folder)).all().keys() == {f"{CART}:live", f"{CART}@{old}"}
+        assert served(first, "live") == old
+    restored = push(first, BACKUP, CART, "restored", b"of a backup")
+    assert push(first, ann, CART, "again", b"of a backup") == restored
+    assert ask(first, "DELETE", f"/v2/{CART}/manifests/{old}", ann)[0] == 202
+    uploads.unlink()
+    assert push(first, ann, CART, "live", b"two") == stored(second, "live")
+    wait_for(second, "restored", restored)
+
+
 def test_a_rotation_of_the_login_interrupts_nothing(pair):
     first, second, ann = pair
     first.stop("front")
