@@ -25,7 +25,7 @@ PACKAGES = (
     *("haproxy", "curl", "python3-grpcio", "docker-registry", "prometheus", "chromium-headless-shell"),
     *("restic", "openssh-client", "openssh-sftp-server", "rsyslog", "rsyslog-elasticsearch", "ruby"),
     *("nftables", "conntrack", "iproute2", "zsh", "fish", "libnss-wrapper", "libwrap0", "prometheus-alertmanager"),
-    *("prometheus-node-exporter", "busybox"),
+    *("prometheus-node-exporter", "busybox", "etcd-server"),
 )
 
 

@@ -1,0 +1,1 @@
+"""One member of the store for the failover of databases: etcd, behind a gate that keeps databases apart."""
