@@ -277,6 +277,26 @@ roles:
       elasticsearch:
         artifacts: [elasticsearch-full, service-wheels, services]
 
+  failover-store:
+    summary: Where databases with a standby elect their primary
+    components: [utopia-services, utopia-failover]
+    needs: [admin]
+    counts: [1, 3, 5]
+    ports: {gate: 2379/tcp, raft: 2380/tcp}
+    callers: {gate: [failover-store, mesos-agent, console, operator], raft: [failover-store]}
+    health: {port: gate, ready: /health, leads: /leader}
+    restart: {utopia-failover: "1"}
+    secrets: [failover-operator]
+    artifacts: [service-wheels, services]
+    certificate: ["peer.failover-store.{domain}"]  # two labels, because the edges have *.{domain}
+    requires: {memory: 256, compact: 60, disk: {/var/lib/utopia-failover: 1}}
+    tls: [gate]
+    leader: majority
+    stop: 35
+    doors: {gate: /metrics}
+    passwords: {failover-operator: {user: operator}}
+    wipe: {utopia-failover: [/etc/utopia-failover, /var/lib/utopia-failover/member]}
+
   console:
     summary: Where developers deploy with `utopia`; one leads the deployments, all answer
     components: [utopia-services, utopia-console]
@@ -294,6 +314,7 @@ roles:
       - elasticsearch-reader
       - prometheus-operator
       - registry-pull
+      - failover-operator
       - given-login-client-secret
     artifacts: [service-wheels, services]
     site: {name: utopia, port: https, health: /health}

@@ -33,6 +33,7 @@ jobs:
           - console
           - edge-address
           - elasticsearch
+          - failover-store
           - ingress
           - logs
           - marathon

@@ -41,7 +41,9 @@ class Rule:
 
     @property
     def for_applications(self) -> bool:
-        """Return whether the port leads to applications. These are the only ports of nodes for containers."""
+        """Return whether the port leads to applications, or serves them. Containers reach no other port of nodes."""
+        if (self.role, self.what) == ("failover-store", "gate"):
+            return True
         return USERS in self.callers or self.what in ("tasks", "services", "internal-names")
 
     def as_json(self, cluster: Cluster) -> dict[str, Any]:

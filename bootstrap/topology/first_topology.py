@@ -153,6 +153,8 @@ def _nodes(addresses: Mapping[str, Sequence[IPv4Address]], providers: Mapping[st
     for address, name in node_names(addresses).items():
         groups = [group for group in GROUPS if address in members[group]]
         node: dict[str, Any] = {"address": str(address), "roles": [role for each in groups for role in GROUPS[each]]}
+        if second and "control" in groups:
+            node["roles"].append("failover-store")
         if address == second:
             node["roles"] += _TWICE
         if "alerts" in node["roles"] and providers.get("monitoring") == "newrelic":

@@ -15,7 +15,7 @@ from bootstrap.topology.model import Cluster, Node
 EXPORTER_ROLE = "monitoring"
 SERVER_ROLE = "alerts"
 _LOGS_ROLE = "logs"  # if there are logs, the canary's lines are searched
-_COUNTED = ("zookeeper", "mesos-master", "marathon")  # alerts count their members, if each has an exporter
+_COUNTED = ("zookeeper", "mesos-master", "marathon", "failover-store")  # by alerts, if each has an exporter
 LOCAL_PORTS = {"node": 9100, "elasticsearch": 9114}  # ports of Debian's exporters on loopback
 SCRAPE_SECRET = "monitoring-scrape"  # noqa: S105 - its name
 
@@ -38,6 +38,7 @@ _RELAYS: Mapping[str, _Source] = {
     "router": _Source("ingress", "router-api"),
     "marathon": _Source("marathon", "marathon-operator"),
     "backup": _Source("backup", "backup-operator"),
+    "failover": _Source("failover-store", "failover-operator"),
 }
 # Metrics that the exporter reads itself, with the login in the file of that name.
 _LOGINS: Mapping[str, tuple[_Source, ...]] = {

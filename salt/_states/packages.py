@@ -13,8 +13,8 @@ __grains__: dict[str, Any]
 _SET_UP = Path("/etc/utopia/hosts")
 _LATER = Path("/run/utopia-packages")  # components whose packages remain; locked during their installation
 _UNITS = Path("/etc/systemd/system")
-# Each would start a unit of its name, without TLS. The components mask them too.
-_MASKED = ("prometheus-alertmanager", "prometheus-elasticsearch-exporter", "prometheus-node-exporter")
+# Each would start a unit of its name, without `-server`, and without TLS. The components mask them too.
+_MASKED = ("etcd-server", "prometheus-alertmanager", "prometheus-elasticsearch-exporter", "prometheus-node-exporter")
 
 
 def gathered(name: str) -> dict[str, Any]:
@@ -53,7 +53,7 @@ def _install(name: str, components: list[str], *, refresh: bool) -> dict[str, An
     names = sorted({package for each in components if each in __pillar__["components"] for package in _of(each)})
     if not names:
         return _result(name)
-    for unit in (_UNITS / f"{package}.service" for package in names if package in _MASKED):
+    for unit in (_UNITS / f"{package.removesuffix('-server')}.service" for package in names if package in _MASKED):
         if not unit.exists():
             unit.unlink(missing_ok=True)  # a broken link
             unit.symlink_to("/dev/null")

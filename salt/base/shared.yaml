@@ -72,6 +72,8 @@ prometheus:
   folder: /etc/prometheus
 rsyslog:
   units: [rsyslog, fluentd]
+utopia-failover:
+  units: [etcd]
 utopia-registry:
   units: [docker-registry]
 zookeeper:

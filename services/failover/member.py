@@ -76,8 +76,8 @@ class Member:
                 await self.call("kv/range", {"key": encoded("/")})  # a majority must confirm it
                 errors = (await self.call("maintenance/status")).get("errors", ())
         except http.RequestError:
-            return STUCK, f"it has no majority: start the other members. {self._way_out([self._settings.name])}"
-        return SERVING, f"{'; '.join(errors)}. {self._way_out(self._settings.members)}" if errors else ""
+            return STUCK, f"the store has no majority: start its members. {_way_out([self._settings.name])}"
+        return SERVING, f"{'; '.join(errors)}. {_way_out(self._settings.members)}" if errors else ""
 
     async def leads(self) -> bool:
         """Return whether this member is the leader. Raise RequestError."""
@@ -94,6 +94,7 @@ class Member:
     async def run(self) -> None:
         """Run etcd until the task is cancelled. Raise EtcdError or OSError."""
         first_start = () if self._has_data() else await self._enter()
+        Path(self._settings.socket_folder, _SOCKET).unlink(missing_ok=True)  # after a kill
         process = await asyncio.create_subprocess_exec(*self._command(), *first_start, cwd=self._settings.socket_folder)
         try:
             await self._watch(process)
@@ -101,10 +102,10 @@ class Member:
             if process.returncode is None:
                 process.terminate()  # a leader hands over
                 await process.wait()
-        if self._leaves:
-            await asyncio.sleep(_LEFT_SECONDS)
         if (process.returncode or 0) >= 0 and SERVING in (await self._states()).values():
             self._forget()  # it was removed, or its files are damaged. The others have a majority without it
+        if self._leaves:
+            await asyncio.sleep(_LEFT_SECONDS)
         raise EtcdError(f"etcd has exited with status {process.returncode}; its own lines above have the reason")
 
     def _command(self) -> list[str]:
@@ -133,14 +134,14 @@ class Member:
             if self._settings.name == min(self._settings.members) and set(states.values()) <= {EMPTY}:
                 log.warning("no member has data: founding an empty store")
                 return "--initial-cluster-state=new", f"--initial-cluster={self._settings.name}={self._peer}"
-            waits = "it waits for a store to join: " + ", ".join(f"{name} is {state}" for name, state in states.items())
+            waits = "no store to join: " + ", ".join(f"{name} is {state}" for name, state in states.items())
             if serving := [name for name, state in states.items() if state == SERVING]:
                 try:
                     return (f"--initial-cluster={await self._join(self._others[serving[0]])}",)
                 except http.RequestError as error:  # one joins at a time, and only while all others run
                     waits = f"{serving[0]} does not let it join yet: {error}"
             elif stuck := [name for name, state in states.items() if state == STUCK]:
-                waits += f". {self._way_out(stuck)}"
+                waits += f". {_way_out(stuck)}"
             if waits != self._waits:
                 log.warning("%s", waits)
             self._waits = waits
@@ -149,14 +150,15 @@ class Member:
     async def _join(self, gate: str) -> str:
         """Join under a new id, because the former one has forgotten its votes. A learner counts for no majority."""
         for each in (await self.call("cluster/member/list", at=gate))["members"]:
-            if self._peer in each["peerURLs"]:
+            (peer,) = each["peerURLs"]
+            if peer == self._peer or await self._is_gone(peer):  # etcd adds no member while another is away
                 await self.call("cluster/member/remove", {"ID": each["ID"]}, at=gate)
         added = await self.call("cluster/member/add", {"peerURLs": [self._peer], "isLearner": True}, at=gate)
         names = {added["member"]["ID"]: self._settings.name}
         return ",".join(f"{names.get(each['ID'], each['ID'])}={each['peerURLs'][0]}" for each in added["members"])
 
     async def _watch(self, process: asyncio.subprocess.Process) -> None:
-        exited, had_data, last = asyncio.ensure_future(process.wait()), False, ""
+        exited, had_data, published, last = asyncio.ensure_future(process.wait()), False, False, ""
         while not (await asyncio.wait([exited], timeout=_AGAIN_SECONDS))[0]:
             if had_data and not self._has_data():
                 process.kill()
@@ -166,6 +168,9 @@ class Member:
                 async with http.within(_SECONDS):
                     if await self.leads():
                         await self._tend()
+                    if not published:
+                        await self._publish_address()
+                        published = True
                 last = ""
             except http.RequestError as error:
                 if str(error) != last:
@@ -173,16 +178,35 @@ class Member:
                 last = str(error)
 
     async def _tend(self) -> None:
-        """Promote a learner. Remove members that the settings lack, unless they answer: the settings may be old."""
-        listed = {f"https://{place.peer}" for place in self._settings.members.values()}
+        """Promote a learner, and remove former members."""
         for each in (await self.call("cluster/member/list"))["members"]:
             (peer,) = each["peerURLs"]
-            self._missed[each["ID"]] = 0 if peer in listed or await _listens(peer) else self._missed[each["ID"]] + 1
+            self._missed[each["ID"]] = self._missed[each["ID"]] + 1 if await self._is_gone(peer) else 0
             if self._missed[each["ID"]] >= _MOST_MISSED:
                 log.warning("removing the former member at %s", peer)
                 await self.call("cluster/member/remove", {"ID": each["ID"]})
             elif each.get("isLearner"):
                 await self.call("cluster/member/promote", {"ID": each["ID"]})  # etcd refuses until it has caught up
+
+    async def _publish_address(self) -> None:
+        """Correct this member's entry after its host got another address."""
+        own = (await self.call("maintenance/status"))["header"]["member_id"]
+        for each in (await self.call("cluster/member/list"))["members"]:
+            if each["ID"] == own and each["peerURLs"] != [self._peer]:
+                await self.call("cluster/member/update", {"ID": own, "peerURLs": [self._peer]})
+
+    async def _is_gone(self, peer: str) -> bool:
+        """Return whether the settings lack a member, and it is silent too: the settings may be old."""
+        place = peer.removeprefix("https://")
+        if any(each.peer == place for each in self._settings.members.values()):
+            return False
+        try:
+            async with asyncio.timeout(_AGAIN_SECONDS):
+                _, writer = await asyncio.open_connection(*address(place))
+        except OSError:
+            return True
+        writer.close()
+        return False
 
     async def _states(self) -> dict[str, str]:
         async def ask(gate: str) -> str:
@@ -200,16 +224,7 @@ class Member:
         if self._data.exists():
             shutil.rmtree(self._data)
 
-    def _way_out(self, names: Iterable[str]) -> str:
-        commands = "; ".join(f"bootstrap ssh {name} -- sudo rm -r {self._data}" for name in names)
-        return f"If the store is lost for good, start an empty one: {commands}"
 
-
-async def _listens(url: str) -> bool:
-    try:
-        async with asyncio.timeout(_AGAIN_SECONDS):
-            _, writer = await asyncio.open_connection(*address(url.removeprefix("https://")))
-    except OSError:
-        return False
-    writer.close()
-    return True
+def _way_out(names: Iterable[str]) -> str:
+    commands = "; ".join(f"bootstrap ssh {name} -- sudo /usr/lib/utopia/failover-forget" for name in names)
+    return f"If it is lost, start an empty one: {commands}"

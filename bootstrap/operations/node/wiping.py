@@ -74,7 +74,8 @@ def script(plan: Plan, node: Node, lost: Collection[str] = ()) -> str:
     units = shlex.join(f"{unit}.service" for role in own for unit in role.restart)
     theirs = f'for unit in {units}; do ! systemctl cat "$unit" >/dev/null 2>&1 || systemctl -q disable "$unit"; done\n'
     removal = f"rm -rf --one-file-system -- {shlex.join(files)}\n"
-    return f"set -e\n{services.leaving(plan.cluster, node)}{theirs if own else ''}{_STOP_UNITS}{tasks}{tunnel}{removal}"
+    leaving = services.leaving(plan.cluster, node, for_good=True)
+    return f"set -e\n{leaving}{theirs if own else ''}{_STOP_UNITS}{tasks}{tunnel}{removal}"
 
 
 def doomed(settings: Mapping[str, Any], components: Collection[str], own: Collection[Role] = ()) -> list[str]:

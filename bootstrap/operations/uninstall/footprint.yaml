@@ -16,7 +16,7 @@ platform:
   signs: [/var/lib/utopia, /etc/utopia, /var/cache/utopia, /srv/utopia/salt, /opt/saltstack/salt/.stamp]
   paths:
     - /etc/{utopia,edge-address,elasticsearch-exporter,elasticsearch-retention,log-shipper}
-    - /etc/utopia-{backup,console,data,exporter,links,registry,role-data,router,scheduler}
+    - /etc/utopia-{backup,console,data,exporter,failover,links,registry,role-data,router,scheduler}
     - /etc/systemd/system/haproxy.service.d/edge-address.conf
     - /etc/systemd/system/utopia_background.slice
     - /etc/systemd/system-generators/utopia-pace
@@ -26,12 +26,12 @@ platform:
     - /usr/local/sbin/{bamboo-reload,elasticsearch-retention}
     - /var/cache/utopia
     - /var/lib/{,private/}{docker-images,edge-address,log-aggregator,log-shipper,node-proof}
-    - /var/lib/{,private/}utopia-{backup,data-seen,links,pending,router,scheduler}
+    - /var/lib/{,private/}utopia-{backup,data-seen,failover,links,pending,router,scheduler}
     - /var/log/utopia-updates.log
     - /var/tmp/utopia-salt.??????
     - /run/utopia{,-artifacts,-firewall.nft,-links,-salt-master,-salt-minion,-seals,-secrets,-states.unfinished,-waits}
     - /run/utopia-docker-{ports,version}
-    - /run/utopia-{kept,packages,states.urgent}
+    - /run/utopia-{failover,kept,packages,states.urgent}
   users: [elasticsearch-exporter, haproxy-admin, log-shipper, utopia-console, utopia-exporter, utopia-scheduler]
   data: [/var/lib/utopia-data, /var/lib/utopia-kept]
   backups: ["/var/lib/utopia-own-backups/{config,data,index,keys,locks,snapshots,wal,damaged,.incoming}"]

@@ -21,13 +21,21 @@ if [ "$process" != 0 ] && kill -USR1 "$process"; then
     timeout 30 tail --pid="$process" --sleep-interval=0.1 -f /dev/null || true
 fi
 """
+# Otherwise, the others would still count it for their majority.
+_LEAVE_STORE = """\
+if systemctl --quiet is-active utopia-failover; then
+    /opt/utopia/services/current/bin/utopia-failover --config /etc/utopia-failover/config.json --leave
+fi
+"""
 
 
-def leaving(cluster: Cluster, node: Node) -> str:
+def leaving(cluster: Cluster, node: Node, *, for_good: bool = False) -> str:
     """Return a script that stops the services that others depend on. Those that are missing do not matter."""
     own = [role for role in cluster.own_roles if role.name in node.roles]  # first: they may be clients of ours
     script = "".join(_stop(unit) for role in own for unit in reversed(list(role.restart)))
     for role in role_table.stopping(node.roles):
+        if for_good and role == "failover-store":
+            script += _LEAVE_STORE
         script += _stop(cluster.roles[role].unit)
         if role == INGRESS:  # after the router: its reloads would open the ports again
             script += _FINISH_REQUESTS + _stop("haproxy")

@@ -13,9 +13,18 @@ everywhere: [logs, monitoring]
 
 nodes:
   admin-1: {address: 172.30.10.10, roles: [admin, alerts, registry]}
-  control-1: {address: 172.30.10.11, roles: [zookeeper, mesos-master, marathon, elasticsearch, console], zookeeper_id: 1}
-  control-2: {address: 172.30.10.12, roles: [zookeeper, mesos-master, marathon, elasticsearch, console], zookeeper_id: 2}
-  control-3: {address: 172.30.10.13, roles: [zookeeper, mesos-master, marathon, elasticsearch, console], zookeeper_id: 3}
+  control-1:
+    address: 172.30.10.11
+    roles: [zookeeper, mesos-master, marathon, elasticsearch, console, failover-store]
+    zookeeper_id: 1
+  control-2:
+    address: 172.30.10.12
+    roles: [zookeeper, mesos-master, marathon, elasticsearch, console, failover-store]
+    zookeeper_id: 2
+  control-3:
+    address: 172.30.10.13
+    roles: [zookeeper, mesos-master, marathon, elasticsearch, console, failover-store]
+    zookeeper_id: 3
   "agent-[1:2]":
     address: "172.30.10.[21:22]"
     roles: [docker, mesos-agent]

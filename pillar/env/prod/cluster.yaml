@@ -46,10 +46,16 @@ nodes:
   # A node keeps its zookeeper_id for life. Never give an id to another node.
   control-1:
     address: 10.20.0.11
-    roles: [zookeeper, mesos-master, marathon, elasticsearch, console, alerts, registry]
+    roles: [zookeeper, mesos-master, marathon, elasticsearch, console, failover-store, alerts, registry]
     zookeeper_id: 1
-  control-2: {address: 10.20.0.12, roles: [zookeeper, mesos-master, marathon, elasticsearch, console], zookeeper_id: 2}
-  control-3: {address: 10.20.0.13, roles: [zookeeper, mesos-master, marathon, elasticsearch, console], zookeeper_id: 3}
+  control-2:
+    address: 10.20.0.12
+    roles: [zookeeper, mesos-master, marathon, elasticsearch, console, failover-store]
+    zookeeper_id: 2
+  control-3:
+    address: 10.20.0.13
+    roles: [zookeeper, mesos-master, marathon, elasticsearch, console, failover-store]
+    zookeeper_id: 3
 
   # One line can describe many equal nodes. Names and addresses are paired in order: agent-01, agent-02, ... agent-12.
   #   attributes  for constraints of applications; here the rack, so that instances spread over both

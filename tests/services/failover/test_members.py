@@ -4,9 +4,11 @@ import asyncio
 import json
 import shutil
 import subprocess
+from functools import partial
 
 import pytest
 from harness.etcd import Member, Store
+from harness.free_ports import free_port
 from harness.waiting import eventually
 
 from bootstrap.base import paths
@@ -59,13 +61,13 @@ def test_without_a_majority_only_the_printed_command_gives_an_empty_store(store)
         shutil.rmtree(member.folder)
     for member in lost:
         member.start()
-    command = f"bootstrap ssh store-3 -- sudo rm -r {last.folder}/member"
+    command = "bootstrap ssh store-3 -- sudo /usr/lib/utopia/failover-forget"
     for member in store.members:
         eventually(lambda member=member: member.ask("/health")[1].endswith(command), 60, member.log)
     assert lost[0].ask("/version")[0] == 0  # so Patroni tries another member
     assert not any((member.folder / "member").exists() for member in lost)
+    last.kill()
     shutil.rmtree(last.folder / "member")
-    assert last.process.wait(60) == 1
     last.start()
     store.wait()
     assert (records(store), len(names(last))) == ({}, 3)
@@ -75,11 +77,19 @@ def test_a_member_at_a_new_address_replaces_a_dead_one(store):
     store.members.pop().kill()
     store.members.append(Member(store, "store-0"))
     store.members[-1].start()
-    for member in store.members[:2]:
-        member.kill()
-        member.start()
-    store.wait()
+    store.wait()  # the others still have their old settings
     assert (records(store), names(store.members[-1])) == (RECORDS, ["store-0", "store-1", "store-2"])
+
+
+def test_a_member_keeps_its_data_at_another_address(store):
+    moved = store.members[-1]
+    moved.kill()
+    moved.peer_port = free_port()
+    moved.start()
+    listed = partial(store.members[0].ask, "/v3/cluster/member/list", {})
+    eventually(lambda: f":{moved.peer_port}" in listed()[1], 60, moved.log)
+    store.wait()
+    assert (records(store), len(names(moved))) == (RECORDS, 3)
 
 
 def test_members_that_leave_take_no_majority_with_them(store):

@@ -1,0 +1,4 @@
+include:
+  - utopia-failover.install
+  - utopia-failover.config
+  - utopia-failover.service
