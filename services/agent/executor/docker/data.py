@@ -37,6 +37,11 @@ def is_database(task: Json) -> bool:
     return any(label["key"] == labels.DATABASE for label in (task.get("labels") or {}).get("labels", ()))
 
 
+def is_written(container: Json, root: Path = data_folders.ROOT) -> bool:
+    """Return whether a ContainerInfo can write to a `data` folder."""
+    return any(_folder(volume, root) and volume.get("mode") != "RO" for volume in container.get("volumes", []))
+
+
 def announce(task: Json, root: Path = data_folders.ROOT) -> None:
     """Let the host learn whether the folder of a TaskInfo has had data, before `prepare` creates an empty one.
 

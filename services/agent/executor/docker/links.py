@@ -16,6 +16,7 @@ from services.agent.executor.task import TaskError
 
 _SETTINGS = Path("/etc/utopia-links/config.json")  # missing on agents without the service
 _LINKED = Path("/run/utopia-links/linked.json")
+_STATUS = Path("/run/utopia-links/status.json")
 _LABEL, _HOST = "--label=utopia.links=", "--add-host="
 _SECONDS = 60.0
 _POLL_SECONDS = 0.02
@@ -23,15 +24,15 @@ _POLL_SECONDS = 0.02
 
 def linked(options: Sequence[str], network: str, stopped: threading.Event) -> list[str]:
     """Return the options of `docker run` when the rules for this container are in force. Raise TaskError."""
-    settings = _read(_SETTINGS)
+    known = settings()
     if network in ("host", "none"):
         return list(options)
     mac, hosts, confined = _link(options)
-    if settings is None:
+    if known is None:
         if confined:
             raise TaskError("A preview cannot run on an agent without utopia-links. Choose other hosts with `place`")
         return list(options)
-    closed = settings["closed"] or confined
+    closed = known["closed"] or confined
     if hosts or closed:
         _await_rules(mac if hosts or confined else "", stopped)
     replaced = tuple(f"{_HOST}{name}:" for name in hosts)  # they lead to the edges
@@ -43,6 +44,17 @@ def linked(options: Sequence[str], network: str, stopped: threading.Event) -> li
         *([f"--mac-address={mac}"] if mac and not is_own else []),
         *(["--cap-drop=NET_RAW"] if closed else []),  # with it, a container can send as another one
     ]
+
+
+def settings() -> Any:
+    """Return the settings of utopia-links, which name the other hosts, or None."""
+    return _read(_SETTINGS)
+
+
+def is_wanted(mac: str, *, since: float) -> bool:
+    """Return whether a scheduler has listed the container for this agent, after a time of the monotonic clock."""
+    status = _read(_STATUS)
+    return status is not None and status["heard"] > since and mac in (_read(_LINKED) or ())
 
 
 def _link(options: Sequence[str]) -> tuple[str, dict[str, str], bool]:

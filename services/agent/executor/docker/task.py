@@ -19,7 +19,7 @@ from typing import Any
 
 from services.agent.executor import database_settings, envelope, probes
 from services.agent.executor.database_checks import Sparing
-from services.agent.executor.docker import attach, create, data, files, gate, links, private, stop, trees
+from services.agent.executor.docker import attach, create, data, fence, files, gate, links, private, stop, trees
 from services.agent.executor.docker import check as docker_check
 from services.agent.executor.docker import log as docker_log
 from services.agent.executor.docker.client import CLIENT_FAILED, DockerClient
@@ -57,6 +57,7 @@ class DockerTask(Task):
         setup = sealed.setup if sealed else {}
         trees.pull(docker, setup)
         data.announce(info)
+        self._has_data = data.is_written(info["container"])
         with ExitStack() as stack:
             stack.enter_context(data.turn(info["container"]))
             container = data.prepare(info["container"], docker, setup=setup)
@@ -96,6 +97,9 @@ class DockerTask(Task):
                     raise TaskError(f"Failed to run docker: {error}") from error
                 state = self._watch_start(client)
             if state is not None:
+                if self._has_data and state.pid and state.networks:
+                    arguments = state.pid, state.networks[0].mac, self._ended
+                    threading.Thread(target=fence.keep, args=arguments, name="fence", daemon=True).start()
                 started(self._running(state))
             status = client.wait()
             if self._is_gated and status:  # `docker start` has the status 1 for its own errors

@@ -1,0 +1,177 @@
+"""The fence of a container with data, with real packets through the real kernel."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+from harness.waiting import eventually
+from labs.links_network import AGENT, EDGE, FAR, SECONDS, SETTINGS, LinksNetwork
+from labs.node_network import HOSTS
+
+from bootstrap.base import engine
+from services.agent.executor.docker import data, fence, links
+
+pytestmark = pytest.mark.services
+
+DATABASE, MAC, LEASE = "172.17.0.10", "02:00:00:00:00:10", 3
+OTHERS = ("control", "far", "edge")
+
+
+@pytest.fixture(scope="module")
+def network(tmp_path_factory):
+    wanted = {"nft": "nftables", "iptables": "iptables", "ip": "iproute2"}
+    engine.install(wanted, lambda _node, _text: None, why="packet rules are tested with real packets")
+    made = LinksNetwork(tmp_path_factory.mktemp("fence"))
+    try:
+        made.make()
+        made.container("db", DATABASE)
+        made.answer("db", 5432, "confirmed")
+        yield made
+    finally:
+        made.remove()
+
+
+class Host:
+    """An agent with a database. The test runs the executor's rounds, so a host that it leaves alone is frozen."""
+
+    def __init__(self, network, folder, thread, descriptor):
+        self.network, self.folder, self._thread = network, folder, thread
+        self._fence = fence.Fence(descriptor, MAC)
+        self.configure()
+
+    def configure(self, schedulers=(HOSTS["control"],), agents=(AGENT, FAR), edges=(EDGE,)):
+        urls = [f"https://{each}:8081" for each in schedulers]  # nothing listens: the control plane is down
+        self._write("config", SETTINGS | {"schedulers": urls, "agents": agents, "edges": edges})
+
+    def cables(self, state, hosts=OTHERS):
+        self.network.run("switch", "; ".join(f"ip link set {each} {state}" for each in hosts))
+
+    def hears(self, *wanted):
+        self._write("linked", wanted)
+        self._write("status", {"heard": time.monotonic()})
+
+    def round(self):
+        self._thread.submit(self._fence.round).result()
+        return self.serves()
+
+    def serves_beyond_a_lease(self):
+        end = time.monotonic() + LEASE + 1
+        return all(self.round() for _ in iter(lambda: time.monotonic() < end, False))
+
+    def serves(self, client="agent", address=DATABASE):
+        with self.network._socket(client) as connection:
+            return confirms(connection, (address, 5432))
+
+    def _write(self, name, document):
+        (self.folder / name).write_text(json.dumps(document))
+
+
+def confirms(connection, target=None):
+    connection.settimeout(1)
+    try:
+        if target:
+            connection.connect(target)
+        connection.send(b"write")
+        return connection.recv(100) == b"confirmed"
+    except TimeoutError:
+        return False
+
+
+@pytest.fixture
+def host(network, tmp_path, monkeypatch):
+    for name, file in {"_SETTINGS": "config", "_STATUS": "status", "_LINKED": "linked"}.items():
+        monkeypatch.setattr(links, name, tmp_path / file)
+    short = {"LEASE_SECONDS": LEASE, "_ANSWER_SECONDS": 0.3, "_SETTLE_SECONDS": 0, "_ALONE": tmp_path / "alone"}
+    for name, value in short.items():
+        monkeypatch.setattr(fence, name, value)
+    network.run("db", "nft flush ruleset")
+    network.run("agent", "ip neighbour flush all")
+    with (
+        Path(f"/run/netns/{network.name('agent')}").open() as outside,
+        Path(f"/run/netns/{network.name('db')}").open() as inside,
+        ThreadPoolExecutor(1, initializer=os.setns, initargs=(outside,)) as thread,
+    ):
+        made = Host(network, tmp_path, thread, inside.fileno())
+        yield made
+        made.cables("up")
+
+
+@pytest.mark.parametrize("fault", ["cut off", "own link down", "frozen"])
+def test_nothing_is_confirmed_until_a_scheduler_wants_the_instance_again(host, fault):
+    assert host.round()
+    kept = host.network.dial("agent", DATABASE, 5432)
+    if fault == "cut off":
+        host.cables("down")
+    elif fault == "own link down":
+        host.network.run("agent", "ip link set eth0 down")
+    eventually(lambda: not (host.serves() if fault == "frozen" else host.round()), SECONDS, "it still serves")
+    assert not confirms(kept)
+    assert host.serves("db", "127.0.0.1"), "its health check must pass"
+    host.hears(MAC)  # an answer from before the return
+    host.cables("up")
+    host.network.run("agent", "ip link set eth0 up; ip neighbour flush all")
+    assert not any([host.round(), host.round()])
+    host.hears()  # the data has moved
+    assert not host.round()
+    host.hears(MAC)
+    assert host.round()
+    kept.settimeout(SECONDS)
+    assert kept.recv(100) == b"confirmed"
+
+
+@pytest.mark.parametrize("alive", OTHERS)
+def test_a_refusal_of_any_one_host_is_enough(host, alive):
+    host.cables("down", [each for each in OTHERS if each != alive])
+    assert host.serves_beyond_a_lease()
+
+
+@pytest.mark.parametrize(
+    "topology",
+    [{"schedulers": [AGENT]}, {"agents": [AGENT, HOSTS["control"]], "edges": [HOSTS["control"]]}],
+    ids=["the only scheduler is here", "two hosts"],
+)
+def test_there_is_no_fence_where_it_would_only_harm(host, topology):
+    assert host.round()
+    host.configure(**topology)
+    host.cables("down")
+    assert host.round()
+    assert host.network.run("db", "nft list ruleset").stdout == ""
+
+
+def test_an_operator_lets_the_last_host_serve(host):
+    host.cables("down")
+    eventually(lambda: not host.round(), SECONDS, "it still serves")
+    (host.folder / "alone").touch()
+    assert host.round()
+
+
+@pytest.mark.parametrize("network_of", ["db", "agent"])
+def test_only_a_network_of_its_own_gets_the_rules(host, network_of):
+    """The second container has the network of its host."""
+    words, ended = ["ip", "netns", "exec", host.network.name(network_of), "sh", "-c", "echo; read x"], threading.Event()
+    with subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as first:
+        first.stdout.readline()
+        keeping = host._thread.submit(fence.keep, first.pid, MAC, ended)
+
+        def has_rules():
+            return "utopia-fence" in host.network.run(network_of, "nft list tables").stdout
+
+        try:
+            eventually(lambda: keeping.done() or has_rules(), SECONDS, "no rules")
+        finally:
+            ended.set()
+        keeping.result()
+        assert has_rules() == (network_of == "db")
+
+
+def test_only_writers_of_data_are_fenced():
+    volumes = [("/var/lib/utopia-data/shop/db", "RW"), ("/var/lib/utopia-data/shop/db", "RO"), ("/srv/shop/db", "RW")]
+    found = [data.is_written({"volumes": [{"host_path": path, "mode": mode}]}) for path, mode in volumes]
+    assert found == [True, False, False]
