@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from functools import partial
 
-from bootstrap.base.errors import HostKeyError, MachinesError, SaltError, UnreachableError, all_or_raise
+from bootstrap.base.errors import HostKeyError, MachinesError, OperatorError, SaltError, UnreachableError, all_or_raise
 from bootstrap.drivers import docker
 from bootstrap.health import self_check
 from bootstrap.phases import Context
@@ -20,6 +21,7 @@ BOOT_SECONDS = 900.0  # the firmware of a server can take many minutes
 _STOP_SECONDS = 300.0
 _PING_SECONDS = 8.0
 _PROOF_SECONDS = 30.0
+_ANNOUNCEMENT = "/run/utopia-lock.beat.reboot"  # services/exporter/sources/operation.py reads it
 # A container keeps the boot id of its host, but its first process is new. Field 22 of stat is the start time.
 _BOOT = "echo $(cat /proc/sys/kernel/random/boot_id) $(sed 's/.*) //' /proc/1/stat | cut -d ' ' -f 20)"
 # A timer, so that the command can still report its status.
@@ -38,8 +40,10 @@ def reboot(context: Context, phase: Phase, nodes: Sequence[str], accepted: Colle
         safety.refuse_loss(context, nodes, for_good=False, accepted=accepted)
     has_admin = any(ADMIN_ROLE in node.roles for node in chosen.values())
     minions = _answering(context, context.present(node.name for node in context.cluster.nodes)) if has_admin else []
-    all_or_raise(context.hosts.each(nodes, lambda name: _restart(context, phase, chosen[name])))
-    _await_boots(context, phase.name, old)
+    watching = (node.name for node in context.cluster.with_role("alerts") if has_admin and node.name not in chosen)
+    with _announced(context, phase.name, context.present(watching)):
+        all_or_raise(context.hosts.each(nodes, lambda name: _restart(context, phase, chosen[name])))
+        _await_boots(context, phase.name, old)
     if has_admin:
         context.salt.reset()
     finish(context, phase, nodes, minions)
@@ -81,6 +85,24 @@ def is_container(context: Context, name: str) -> bool:
     """Return whether the node is a container that we created."""
     ours = parts.created(context.cluster)
     return engines.uses_engine(ours) and any(node.name == name for node in ours.nodes)
+
+
+@contextmanager
+def _announced(context: Context, phase: str, watching: Sequence[str]) -> Iterator[None]:
+    """Let the nodes with alerts expect the admin node's silence. Otherwise they take it for a loss."""
+
+    def run(command: str) -> None:
+        for name, done in context.hosts.run_all(command, watching, sudo=True, stdin="", timeout=20).items():
+            if isinstance(done, OperatorError) or not done.ok:
+                context.progress(phase, f"`{command}` failed, so its alert NodeDown may be early or late", node=name)
+
+    if watching:
+        run(f"touch {_ANNOUNCEMENT}")
+    try:
+        yield
+    finally:
+        if watching:
+            run(f"rm -f {_ANNOUNCEMENT}")
 
 
 def _restart(context: Context, phase: Phase, node: Node) -> None:

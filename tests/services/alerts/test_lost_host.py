@@ -124,19 +124,19 @@ def test_alertmanagers_that_run_apart_are_reported(made):
     assert "AlertmanagersSplit" in started(made, "admin-1", series)
 
 
-@pytest.mark.parametrize(("active", "pages"), [(1, False), (0, True)])
-def test_a_reboot_of_the_admin_node_pages_no_one_but_its_loss_after_a_run_does(made, active, pages):
+@pytest.mark.parametrize(("active", "reboots", "seconds"), [(1, 1, 9 * 60), (1, 0, 75), (0, 0, 15)])
+def test_a_reboot_of_the_admin_node_pages_no_one_but_its_loss_in_or_after_a_run_does(made, active, reboots, seconds):
     series = after_the_loss(made, "control-1", "admin-1")
     series['utopia_operation_running{node="admin-1"}'] = changing(1, None)
     series['utopia_operation_active{node="admin-1"}'] = changing(active, None)
-    until = LOSS * STEP + (15 if pages else 9 * 60)
-    assert started(made, "control-1", series, until) == ({"NodeDown"} if pages else set())
+    series['utopia_operation_active{node="control-1"}'] = changing(0, reboots, LOSS + 1)
+    assert started(made, "control-1", series, LOSS * STEP + seconds) == (set() if reboots else {"NodeDown"})
 
 
 def test_it_names_the_data_and_the_way_back_while_no_scheduler_leads(made, tmp_path):
     [rule] = (rule for rule in alert_rules.rendered(pillar_of(made, "control-1")) if rule["alert"] == "NodeDown")
     texts = {
-        "summary": "admin-1 is dead or cut off. No other host has its roles admin. "
+        "summary": "admin-1 is dead, hangs or is cut off. No other host has its roles admin. "
         "The database shop/db is down with its data. The application shop/files is down with its data",
         "runbook": "bootstrap status --env one; start the machine again. If it is lost; "
         "utopia database restore shop/db --at latest --to HOST; utopia data restore --app shop/files --to HOST; "

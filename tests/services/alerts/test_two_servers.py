@@ -212,7 +212,7 @@ def test_each_alert_arrives_once_also_the_loss_of_one_of_them(tmp_path, monkeypa
         eventually(lambda: times("NodeDown") and times("Heartbeat")[-1] > loss, 180, other.log)
         say(f"NodeDown arrived {times('NodeDown')[0] - loss:.0f} s after the loss")
         [alert] = (alert for _, alert in calls if alert["labels"]["alertname"] == "NodeDown")
-        assert alert["annotations"]["summary"].startswith(f"{lost} is dead or cut off")
+        assert alert["annotations"]["summary"].startswith(f"{lost} is dead, hangs or is cut off")
         assert len(times("Other")) == 1
         failed = [(lost, "failed", name) for name in ("alertmanager", "prometheus")]
         firing = [("", "firing", "Other"), (lost, "firing", "NodeDown")]
