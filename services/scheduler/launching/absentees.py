@@ -11,23 +11,17 @@ import logging
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from services.scheduler import clock
 from services.scheduler.definitions.app import App
 from services.scheduler.mesos.client import MesosClient, MesosError
+from services.scheduler.mesos.silence import Silence
 from services.scheduler.pace import set_within
 from services.scheduler.placement import pins
-from utopia_lib.messages import self_check
-from utopia_lib.service.slowness import stretched
 
 log = logging.getLogger(__name__)
 
 Json = Mapping[str, Any]
 
-SILENT_SECONDS = stretched(15.0)  # with the election before, about as long as a master waits for a registered agent
-_ANSWER_SECONDS = stretched(3.0)
 _ROUND_SECONDS = 2.0
-_AGENT_PORT = 5051
-_MOST_ASKED = 200  # hosts in one round
 
 
 class Absentees:
@@ -47,7 +41,7 @@ class Absentees:
         released: Callable[[], None],
     ) -> None:
         self._mesos = mesos
-        self._port = port
+        self._silence = Silence(port)
         self._lost = lost
         self._returned = returned
         self._released = released
@@ -55,7 +49,6 @@ class Absentees:
         self._registered: set[str] = set()  # hosts
         self._is_known = True  # the master has answered since the subscription
         self._held: set[str] = set()  # hosts
-        self._silent_since: dict[str, float] = {}
         self._given_up: set[str] = set()
         self._work = asyncio.Event()
 
@@ -66,7 +59,7 @@ class Absentees:
     async def subscribed(self) -> None:
         """Learn which agents the master expects. Call this before the first launch and reconciliation."""
         self._is_known = False
-        self._silent_since.clear()
+        self._silence.forget()
         self._given_up.clear()
         await self._read()
         self._work.set()
@@ -85,7 +78,7 @@ class Absentees:
     async def _round(self) -> None:
         before, was_known = set(self._expected), self._is_known
         if not await self._read():
-            self._silent_since.clear()
+            self._silence.forget()
             return
         if not was_known or before - self._expected.keys():
             self._returned()  # the answers have one round to arrive
@@ -97,7 +90,10 @@ class Absentees:
         # If most agents are missing, the master itself may be cut off, and the rest has no room for their tasks.
         if len(self._expected) <= len(self._registered):
             doubtful = [each for agent_id, each in self._expected.items() if agent_id not in self._given_up]
-            await asyncio.gather(*map(self._judge, doubtful[:_MOST_ASKED]))
+            for agent in await self._silence.lost(doubtful, self._registered):
+                log.warning("%s is silent, and has not registered with the new master: it is lost", agent["hostname"])
+                self._given_up.add(agent["id"])
+                self._lost(agent["id"])
 
     async def _read(self) -> bool:
         try:
@@ -112,22 +108,3 @@ class Absentees:
 
     def _absent_hosts(self) -> set[str]:
         return {each["hostname"] for each in self._expected.values()} - self._registered
-
-    async def _judge(self, agent: Json) -> None:
-        agent_id, host, now = agent["id"], agent["hostname"], clock.monotonic()
-        is_replaced = host in self._registered  # another agent has its name
-        if not is_replaced and await answers(host, self._port or agent.get("port", _AGENT_PORT)):
-            self._silent_since.pop(agent_id, None)
-        elif clock.monotonic() - self._silent_since.setdefault(agent_id, now) >= SILENT_SECONDS:
-            log.warning("%s is silent, and has not registered with the new master: it is lost", host)
-            self._given_up.add(agent_id)
-            self._lost(agent_id)
-
-
-async def answers(host: str, port: int) -> bool:
-    """Return whether the host is alive. A refusal shows that, but a frozen machine may still accept connections."""
-    try:
-        await self_check.fetch(host, port, _ANSWER_SECONDS)
-    except (OSError, ValueError) as error:
-        return isinstance(error, ConnectionError | ValueError)
-    return True

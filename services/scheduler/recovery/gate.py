@@ -6,12 +6,14 @@ import asyncio
 import logging
 import time
 import uuid
+from dataclasses import replace
 from enum import StrEnum
 
 from services.scheduler.mesos import framework
+from services.scheduler.mesos.silence import Silence
 from services.scheduler.pace import set_within
 from services.scheduler.recovery import adoption, note, survey
-from services.scheduler.recovery.survey import Read, UncertainError
+from services.scheduler.recovery.survey import Read, Survey, UncertainError
 from services.scheduler.settings import Settings
 from services.scheduler.storage.adoption import Adoption
 from services.scheduler.storage.zookeeper import Store
@@ -47,11 +49,13 @@ class Gate:
         self.state, self.message = State.WHOLE, ""
         self._settings = settings
         self._store = store
+        self._silence = Silence(settings.agent_proof_port)
         self._order = asyncio.Lock()
         self._changed = asyncio.Event()
 
     async def wait(self) -> Adoption | None:
         """Return the record of the last restore, if any, when the store can be used. Raise the store's errors."""
+        self._silence.forget()
         mesos = framework.client(self._settings, None)
         try:
             return await self._wait(mesos.read)
@@ -94,13 +98,28 @@ class Gate:
         done = await self._store.load_adoption()
         if mark is not None and (done is None or done.load != mark.id):
             try:
-                found = await survey.take(read)
-                found.require_all_agents()
+                found = await self._without_dead_agents(read)
             except UncertainError as error:
                 return State.ADOPTING, f"ZooKeeper is restored. Nothing starts until all tasks are known, but {error}"
             done = await adoption.adopt(self._store, found, name=self._settings.framework_name, load=mark.id)
             await self._store.save_adoption(done)
         return State.WHOLE, ""
+
+    async def _without_dead_agents(self, read: Read) -> Survey:
+        """Return a survey of all living agents. The tasks of a dead one are adopted if it returns."""
+        try:
+            found = await survey.take(read)
+        except UncertainError:
+            self._silence.forget()
+            raise
+        # If most agents are missing, the master itself may be cut off.
+        if 0 < len(found.expected) <= len(found.agents):
+            lost = await self._silence.lost(found.expected, {each.hostname for each in found.agents.values()})
+            if len(lost) == len(found.expected):
+                found = await survey.take(read)  # the questions have taken seconds
+                found = replace(found, expected=[each for each in found.expected if each not in lost])
+        found.require_all_agents()
+        return found
 
     async def _judge_empty(self, read: Read) -> tuple[State, str]:
         file = self._settings.framework_id_file

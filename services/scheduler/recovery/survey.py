@@ -22,10 +22,10 @@ class UncertainError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Survey:
-    """`agents`: the registered ones by id. `expected`: names of those that have not returned to a new master."""
+    """`agents`: the registered ones by id. `expected`: those that have not returned to a new master."""
 
     agents: Mapping[str, Agent]
-    expected: Sequence[str]
+    expected: Sequence[Json]
     frameworks: Sequence[Json]
     removed: frozenset[str]  # ids of frameworks that cannot return
 
@@ -56,7 +56,8 @@ class Survey:
     def require_all_agents(self) -> None:
         """Raise UncertainError while tasks may be missing. A new master learns them from the agents."""
         if self.expected:
-            names = ", ".join(sorted(self.expected)[:_NAMED]) + (", ..." if len(self.expected) > _NAMED else "")
+            hosts = sorted(each["hostname"] for each in self.expected)
+            names = ", ".join(hosts[:_NAMED]) + (", ..." if len(hosts) > _NAMED else "")
             raise UncertainError(f"the Mesos master waits up to 10 minutes for agents to return: {names}")
 
 
@@ -75,7 +76,7 @@ async def take(read: Read) -> Survey:
         )
     return Survey(
         {each["id"]: Agent.parse(each) for each in agents["slaves"]},
-        [each["hostname"] for each in agents.get("recovered_slaves", ())],
+        agents.get("recovered_slaves", ()),
         frameworks["frameworks"],
         frozenset(each["id"] for each in frameworks["completed_frameworks"]),
     )

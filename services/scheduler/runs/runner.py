@@ -83,7 +83,7 @@ class Runner:
             self._work.set()
 
     def stop(self, run: Run, why: str) -> None:
-        """Stop a run. One with a task ends when the task has ended."""
+        """Stop a run. One with a task ends when the task has ended, or cannot be reached."""
         if run.ended is not None or run.stop:
             return
         run.stop = why
@@ -192,7 +192,10 @@ class Runner:
         task.run.message = ""
         if unreachable:
             until = wall_clock.text(self._surely_over(task))
-            task.run.message = f"{task.attempt.host} cannot be reached. The command may still run there until {until}"
+            task.run.message = (
+                f"{task.attempt.host} cannot be reached. The command may still run there until {until}. "
+                "If that host is dead, stop the run"
+            )
 
     def _finish(self, task: _Task, result: Outcome, moment: float) -> None:
         run, attempt = task.run, task.attempt
@@ -257,6 +260,9 @@ class Runner:
                 self._finish(task, task.reported[0], now)
         elif now > (over if task.unreachable else max(over, self._subscribed_at) + PATIENCE):
             message = f"{attempt.host} reported no result, and the time limit of {run.timeout} s has passed"
+            self._finish(task, Outcome(State.LOST, message), now)
+        elif run.stop and task.unreachable:  # no kill can arrive, so the wait would last for the whole time limit
+            message = f"{run.stop}. {attempt.host} cannot be reached: the command is killed if that host returns"
             self._finish(task, Outcome(State.LOST, message), now)
         elif run.stop:
             task.kill = Outcome(State.STOPPED, run.stop)

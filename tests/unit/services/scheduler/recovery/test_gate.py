@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import asyncio
+import socket
 from pathlib import Path
 from typing import Any
 
 import pytest
+from harness.free_ports import free_port
 from unit.services.scheduler.recovery.recovery_lab import Lab, scenario
 from unit.services.scheduler.simulated_cluster import app
 
+from services.scheduler.mesos import silence
 from services.scheduler.recovery import note, survey
 from services.scheduler.recovery.gate import NotLostError, State
+from utopia_lib.model.definition import labels
 
 
 @pytest.fixture
@@ -60,7 +64,29 @@ def test_a_new_node_waits_for_the_agents_of_a_new_master_and_then_for_a_restore(
             assert lab.tasks() == tasks
             assert lab.newer() == set()
 
-    scenario(play, framework_id_file=str(file))
+    scenario(play, framework_id_file=str(file), agent_proof_port=free_port())  # a refusal: the hosts are alive
+
+
+def test_adoption_waits_for_no_dead_agent_and_takes_its_tasks_when_it_returns(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(silence, "SILENT_SECONDS", 0)
+    monkeypatch.setattr(silence, "_ANSWER_SECONDS", 0.1)
+
+    async def play(lab: Lab) -> None:
+        async with lab.leading():
+            backup = lab.backup()
+            await lab.deploy(app(instances=2, labels={labels.SPREAD: labels.ON}))
+        tasks = lab.tasks()
+        lab.mesos.expected = {"a-1"}
+        lab.restore(backup)
+        async with lab.leading():
+            await lab.settled()
+            assert len(lab.newer()) == 1
+            lab.mesos.expected = set()
+            await lab.until(lambda: lab.newer() == tasks, "the other task is adopted", 30)
+            assert lab.tasks() == tasks
+
+    with socket.create_server(("127.0.0.2", 0)) as frozen:
+        scenario(play, agent_proof_port=frozen.getsockname()[1])
 
 
 def test_an_empty_store_is_no_first_start_while_mesos_is_silent(file: Path) -> None:

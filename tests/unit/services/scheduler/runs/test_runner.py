@@ -189,6 +189,19 @@ async def test_an_unreachable_run_is_lost_after_its_limit_and_killed_if_it_retur
 
 
 @scenario
+async def test_a_stop_waits_for_no_unreachable_host_and_the_task_is_killed_if_it_returns(lab: Lab) -> None:
+    async with lab.leading() as api:
+        task = await lab.start(timeout=3600)
+        lab.mesos.lose_agent("a-1")
+        await lab.until(lambda: "stop the run" in lab.runs()[0]["message"])
+        runs = api.core.engine.runner
+        runs.stop(runs.ledger.all_active()[0], "Stopped")
+        assert "killed if that host returns" in (await lab.reaches("lost"))["message"]
+        lab.mesos.return_agent("a-1")
+        await lab.until(lambda: task.state == "TASK_KILLED")
+
+
+@scenario
 async def test_removing_an_application_stops_its_runs(lab: Lab) -> None:
     async with lab.leading() as api:
         await lab.start()
