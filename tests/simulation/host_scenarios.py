@@ -168,5 +168,7 @@ async def rollback_that_cannot_pull_ends_soon(world):
     assert (await world.ana.change(CART, "restart")).end["status"] == 22
     _within(world, world.loop.now - began, "the end of the restart")
     assert "rollback" not in str(await _read(world, f"/{CART}/why"))
+    (row,) = (each for each in (await _read(world, ""))["apps"] if f"{each['team']}/{each['name']}" == CART)
+    assert (row["deploying"], row.get("failure")) == (False, None), row
     world.mesos.cannot_pull = lambda each: "good-2" in each.image
     await succeeds(world.ana.change(CART, "rollback"))

@@ -43,7 +43,7 @@ from services.console.platform.context import Console
 from services.console.platform.marathon import App
 from services.console.records import changes, history, recent, running, specs, workers
 from services.console.records.addresses import address, tcp_address
-from services.console.records.documents import Release
+from services.console.records.documents import FAILED, Release
 from services.console.records.spec import Spec
 from utopia_lib.model.definition import Application
 from utopia_lib.model.definition.canaries import id_of
@@ -74,12 +74,13 @@ async def _rows(console: Console, *, hurried: bool) -> list[Json]:
     changing = {str(each["id"]).strip("/"): each["deployments"] for each in documents if each.get("deployments")}
     others = [name for name in changing if name not in deploying][:MOST]
     latest = await asyncio.gather(*(recent.read(console, name) for name in others))
-    failed = [
-        name
+    stuck = {
+        name: releases[0].result
         for name, releases in zip(others, latest, strict=True)
         if _failed(releases, [str(each["id"]) for each in changing[name]])
-    ]
-    rows = status.rows(documents, deploying, time.time(), failed, unreached=unreached, failing=failing)
+    }
+    failed = [name for name, result in stuck.items() if result == FAILED]
+    rows = status.rows(documents, deploying, time.time(), failed, stuck=stuck, unreached=unreached, failing=failing)
     rows = await lost_host.in_rows(console, rows, documents)
     if steady:
         rows = [canary.in_state(row | steady.get(f"{row['team']}/{row['name']}", {})) for row in rows]
@@ -90,7 +91,7 @@ async def _rows(console: Console, *, hurried: bool) -> list[Json]:
 
 
 def _failed(releases: Sequence[Release], deployments: Collection[str]) -> bool:
-    """Return whether Marathon still tries to start a release that has failed and was not rolled back."""
+    """Return whether Marathon still tries a change that has failed and was not rolled back."""
     return bool(releases) and releases[0].left in deployments
 
 

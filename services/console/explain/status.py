@@ -26,13 +26,15 @@ def rows(
     now: float,
     failed: Collection[str] = (),
     *,
+    stuck: Collection[str] = (),
     unreached: Mapping[str, Collection[str]] | None = None,
     failing: Mapping[str, Requests] | None = None,
 ) -> list[Json]:
     """Return a row for each application TEAM/NAME. `documents` have Marathon's counts; `deploying`: TEAM/NAME.
 
-    `failed`: Marathon still tries to start a release that has failed. `unreached`: tasks by Marathon's id, and
-    `failing`: requests by TEAM/NAME, both from the edges.
+    `failed`: Marathon still tries to start a release that has failed. `stuck`: the same after a restart or a scaling,
+    which says nothing about the release. `unreached`: tasks by Marathon's id, and `failing`: requests by TEAM/NAME,
+    both from the edges.
     """
     active = set(deploying)
     found = []
@@ -43,7 +45,7 @@ def rows(
             if unreached and app.id in unreached:
                 serving = max(0, serving - len(unreached[app.id]))
             name = app.id.strip("/")
-            changing = name in active or (_is_changing(app) and name not in failed)
+            changing = name in active or (_is_changing(app) and name not in failed and name not in stuck)
             row = _row(app, serving, changing, now, (failing or {}).get(name))
             if name in failed and not changing:  # its healthy instances may all be of the release before
                 row["failure"] = f"release {row['release']} failed"
