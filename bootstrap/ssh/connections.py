@@ -43,6 +43,8 @@ logging.getLogger("paramiko").addHandler(logging.NullHandler())
 class Connections:
     """The connections of one environment, by node. Callers must not use the same node from two threads at once."""
 
+    _waits_twice = True  # for a host that accepts the connection, and then hangs
+
     def __init__(self, env: str, machines: Iterable[Machine]) -> None:
         self.env = env
         self._machines = tuple(machines)
@@ -154,10 +156,12 @@ class Connections:
             return _transport(connection)
 
     def _open_patiently(self, machine: Machine) -> fabric.Connection:
+        began = time.monotonic()
         try:
             return self._open(machine)
         except (ConnectionResetError, EOFError, paramiko.SSHException) as error:
-            if isinstance(error, paramiko.AuthenticationException):
+            hangs = time.monotonic() - began >= pace.for_answer(CONNECT_SECONDS, machine.node)
+            if isinstance(error, paramiko.AuthenticationException) or (hangs and not self._waits_twice):
                 raise
             # sshd drops some connections if many arrive at once (MaxStartups). During the banner or the
             # key exchange, this is an SSHException. Try once more.
@@ -206,6 +210,8 @@ class Connections:
 
 class _Unrecorded(Connections):
     """Trusts the keys that each machine comes with. It knows only some nodes, so it writes nothing."""
+
+    _waits_twice = False  # `status` waits for these logins, and the tunnel repeats them by itself
 
     def __init__(self, env: str) -> None:
         super().__init__(env, ())

@@ -21,8 +21,8 @@ from bootstrap.base import engine
 from bootstrap.base.errors import ExitStatus, HostKeyError, SudoError, UnreachableError
 from bootstrap.base.process import Result
 from bootstrap.ssh import config as ssh_config
+from bootstrap.ssh import connections, file_tree, known_hosts, sudo_password
 from bootstrap.ssh import errors as ssh_errors
-from bootstrap.ssh import file_tree, known_hosts, sudo_password
 from bootstrap.ssh import keys as ssh_keys
 from bootstrap.ssh.hosts import Hosts
 from bootstrap.topology.model import Machine
@@ -192,6 +192,17 @@ def test_a_crowded_server_is_asked_once_more(lab) -> None:
     lab.mode = "crowded"
     assert Hosts("e", [machine(lab, "agent-1")]).run("agent-1", "echo hi").out == "hi\n"
     assert lab.connections == 2
+
+
+def test_the_tunnel_waits_only_once_for_a_frozen_host(lab, monkeypatch) -> None:
+    monkeypatch.setattr(connections, "CONNECT_SECONDS", 0.2)
+    with socket.create_server(("127.0.0.1", 0)) as frozen:
+        with pytest.raises(paramiko.SSHException):
+            connections._Unrecorded("e").another(machine(lab, "agent-1", port=frozen.getsockname()[1]))
+        frozen.setblocking(False)
+        frozen.accept()[0].close()
+        with pytest.raises(BlockingIOError):
+            frozen.accept()
 
 
 def test_many_nodes_each_with_its_own_outcome(lab) -> None:
