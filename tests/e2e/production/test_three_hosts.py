@@ -1,4 +1,4 @@
-"""Three hosts lose each one in turn, and follow the printed commands. Then one freezes, and one is cut off.
+"""Of three hosts, one freezes and one is cut off. Then each is lost in turn, and replaced by the printed commands.
 
 The host always has the database, which gets rows all the time. The tests are the steps of a story.
 """
@@ -40,6 +40,68 @@ def test_the_shop_opens(shop):
     shop.open()
 
 
+def confirms_a_write(shop, host):
+    """Write as a client that still reaches this host: through its own edge, to its own instances."""
+    put = f"curl -s -o /dev/null -m 10 -w '%{{http_code}}' -X PUT -H 'Host: {shop.ledger.host}'"
+    row = "$(shuf -i 1000000-2000000000 -n 1)"
+    return shop.site.hosts.run(host, f"{put} http://127.0.0.1/postgres/{row} || true").strip() == "200"
+
+
+def databases_on(shop, host):
+    """Return the containers that run the database there."""
+    rows = shop.site.hosts.run(host, """docker ps --format '{{.ID}} {{.Label "MESOS_TASK_ID"}}'""").splitlines()
+    return [row.split()[0] for row in rows if f" {DATABASE.replace('/', '_')}." in row]
+
+
+def is_fenced(shop, host):
+    """The edge may fail for other reasons, so look at the lease itself."""
+    (container,) = databases_on(shop, host)
+    inside = f"nsenter -t $(docker inspect -f '{{{{.State.Pid}}}}' {container}) -n"
+    return "elements" not in shop.site.hosts.run(host, f"{inside} nft list set inet utopia-fence lease")
+
+
+def cut(shop, host):
+    shop.site.hosts.run(host, "ip link set eth0 down")
+
+
+def mend(shop, host):
+    shop.site.hosts.run(host, f"ip link set eth0 up && ip route replace default via {shop.site.address(1)}")
+
+
+def test_a_database_serves_again_by_itself_after_a_cut(shop):
+    host = shop.database_host()
+    assert confirms_a_write(shop, host) and not is_fenced(shop, host)
+    with shop.ledger.writing():
+        cut(shop, host)
+        lab.wait_for("the fence", lambda: is_fenced(shop, host), within=60, every=3)
+        mend(shop, host)
+        shop.ledger.wait_for_rows()
+    shop.wait_until_whole()
+    assert shop.database_host() == host and not shop.ledger.missing()
+
+
+@pytest.mark.parametrize("fault", ["frozen", "cut off"])
+def test_a_host_that_returns_does_not_write_to_data_that_has_moved(shop, fault):
+    host = shop.database_host()
+    container = shop.site.hosts.container(host)
+    if fault == "frozen":
+        incident = Incident(shop, host, lambda _: docker("pause", container))
+    else:
+        incident = Incident(shop, host, lambda _: cut(shop, host))
+        assert is_fenced(shop, host) and not confirms_a_write(shop, host)
+    lab.say(f"{host} {fault}: {incident.seconds}")
+    with shop.ledger.writing():
+        if fault == "frozen":
+            docker("unpause", container)
+        else:
+            mend(shop, host)
+        shop.wait_until_whole()
+        lab.wait_for("instances on each host", lambda: is_spread(shop), within=three_hosts.PATIENCE, every=5)
+    assert "NodeDown" in {each["labels"]["alertname"] for each in incident.alerts()}
+    assert not databases_on(shop, host)
+    assert not shop.ledger.missing()
+
+
 @pytest.mark.parametrize("step", ["lost", "survived", "replaced"])
 @pytest.mark.parametrize("host", HOSTS)
 def test_a_host_is(shop, incidents, host, step):
@@ -72,21 +134,3 @@ def it_is_one_finding(shop, incident):
     critical = [each for each in incident.alerts() if each["labels"]["severity"] == "critical"]
     assert Counter(each["labels"]["alertname"] for each in critical) == {"NodeDown": 1}, critical
     assert DATABASE in str(critical[0]["annotations"])
-
-
-@pytest.mark.parametrize("fault", ["frozen", "cut off"])
-def test_a_host_that_returns_does_not_write_to_data_that_has_moved(shop, fault):
-    hosts, host = shop.site.hosts, shop.database_host()
-    if fault == "frozen":
-        Incident(shop, host, lambda _: docker("pause", hosts.container(host)))
-    else:
-        Incident(shop, host, lambda _: hosts.run(host, "ip link set eth0 down"))
-    with shop.ledger.writing():
-        if fault == "frozen":
-            docker("unpause", hosts.container(host))
-        else:
-            hosts.run(host, f"ip link set eth0 up && ip route replace default via {shop.site.address(1)}")
-        shop.wait_until_whole()
-        lab.wait_for("instances on each host", lambda: is_spread(shop), within=three_hosts.PATIENCE, every=5)
-    assert shop.site.on(host, f"docker ps -q --filter volume=/var/lib/utopia-data/{DATABASE}") == ""
-    assert not shop.ledger.missing()
