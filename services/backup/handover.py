@@ -6,6 +6,7 @@ import contextlib
 import hmac
 import json
 import logging
+import socket
 import threading
 from collections.abc import Callable, Iterator
 from dataclasses import asdict
@@ -14,8 +15,8 @@ from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
-from services.backup import admin_files, lease, removals, status, store
-from services.backup.archive import summaries
+from services.backup import admin_files, lease, removals, restic_locks, status, store
+from services.backup.archive import places, summaries
 from services.backup.damage import copies, record
 from services.backup.own import arrival
 from services.backup.settings import Settings
@@ -42,6 +43,8 @@ def offer(settings: Settings, known_files: str) -> dict[str, Any]:
     """Return what the other service needs. `known_files`: the digest of its copy. Raise BackupError or OSError."""
     found = {
         "writes": bool(lease.term(settings)),
+        "host": socket.gethostname(),
+        "rests": _rests(settings),
         "damage": asdict(store.damage(settings)),
         **status.progress(settings),
     }
@@ -53,8 +56,20 @@ def offer(settings: Settings, known_files: str) -> dict[str, Any]:
     return found | {"hold": store.is_held(settings), "files": "" if admin_files.digest(files) == known_files else files}
 
 
+def _rests(settings: Settings) -> bool:
+    """Return whether we run no restic, and may start none. Each that writes has one of these locks to its end."""
+    if lease.term(settings):
+        return False
+    try:
+        with store.lock(settings, store.USE, seconds=0), store.lock(settings, places.RECENT, seconds=0):
+            return True
+    except BusyError:
+        return False
+
+
 def ask(settings: Settings) -> None:
     """Take over what the other service knows. Raise OSError."""
+    term = lease.term(settings)  # before the request: an older answer may be from before the other's last term
     tls = trust.with_login(settings.ca, settings.certificate, settings.key)
     path = f"{PATH}?files={admin_files.digest(admin_files.read(settings))}"
     with Connection(f"https://{settings.peer}", _CONNECT_SECONDS, silence=_SILENT_SECONDS, tls=tls) as other:
@@ -65,6 +80,7 @@ def ask(settings: Settings) -> None:
             admin_files.keep(settings, "")
         raise OSError(f"it answers {answer.status} {content[:300].decode(errors='replace')}")
     found = json.loads(content)
+    restic_locks.note_peer(settings, found["host"], term, rests=found["rests"])
     if settings.is_second:
         store.set_hold(settings, is_wanted=found["hold"])
     if not lease.term(settings):

@@ -18,7 +18,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from services.backup import earlier_boot, lease
+from services.backup import earlier_boot, lease, restic_locks
 from services.backup.damage import copies, files, record, witness
 from services.backup.own import arrival, places
 from services.backup.parts import Say
@@ -142,7 +142,7 @@ def writing(settings: Settings, say: Say) -> Iterator[Catalogue]:
     with lock(settings, USE, shared=True) as held:
         with lock(settings, "create.lock"):
             catalogue = _existing_or_new(settings, held, say)
-        earlier_boot.unlock(catalogue.restic)
+        restic_locks.clear(settings, catalogue.restic)
         yield catalogue
 
 
@@ -152,7 +152,7 @@ def removing(settings: Settings, seconds: float) -> Iterator[Catalogue]:
     require_writer(settings)
     with lock(settings, REPAIR, shared=True, seconds=0), lock(settings, USE, seconds=seconds) as held:
         catalogue = _catalogue(settings, held)
-        earlier_boot.unlock(catalogue.restic)
+        restic_locks.clear(settings, catalogue.restic, alone=True)
         yield catalogue
 
 

@@ -35,7 +35,6 @@ _LAST_UPLOADS_SECONDS = 2 * 3600.0
 _SLOWEST_UPLOAD = 20_000  # bytes a second
 _WRONG_SIZE = re.compile(r"pack \w+: unexpected file size")  # the check of 0.14 would retry each read for a minute
 _FENCE_SECONDS = 0.2
-_FROZEN_SECONDS = 600.0  # restic renews its lock every 5 minutes, and others remove it after 30
 _SSH_ERRORS = "ssh-errors"  # restic passes them on, but may exit before it has done so
 
 
@@ -126,17 +125,13 @@ class Run:
             self.process.wait()
 
     def guard(self, fence: Callable[[], None]) -> None:
-        """End it as soon as `fence` raises BackupError. Return at its end."""
-        allowed = time.time()
+        """Kill it as soon as `fence` raises BackupError. Return at its end."""
         while self.process.poll() is None:
             try:
                 fence()
             except BackupError as error:
                 self._refusal = error
-                if time.time() - allowed > _FROZEN_SECONDS:  # it would go on without a lock while it tidies up
-                    self.process.kill()
-                self.stop()
-            allowed = time.time()
+                self.process.kill()  # after SIGINT, it would remove its lock while it still changes files
             time.sleep(_FENCE_SECONDS)
 
     def _give_up(self, seconds: float) -> None:

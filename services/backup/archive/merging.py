@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from services.backup import earlier_boot, store
+from services.backup import restic_locks, store
 from services.backup.archive import expiry, places
 from services.backup.archive.blocks import line
 from services.backup.damage import record
@@ -75,7 +75,7 @@ def _clean(settings: Settings, writing: places.Places, merged: Sequence[Batch]) 
     try:
         with writing.cleaning() as recent:
             if merged:
-                earlier_boot.unlock(recent)
+                restic_locks.clear(settings, recent, alone=True)
                 recent.forget([each.snapshot for each in merged])
                 if record.WAL not in store.damage(settings).found:  # a repair may need what looks unused
                     recent.prune()

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from services.backup import earlier_boot, removals, store
+from services.backup import removals, restic_locks, store
 from services.backup.archive import places
 from services.backup.damage import files, record
 from services.backup.damage.copies import Copies
@@ -130,7 +130,7 @@ class Mending:
     def _alone(self) -> Iterator[Restic]:
         with store.lock(self._settings, self._lock, seconds=_WAIT_SECONDS) as held:
             restic = replace(self._restic, locks=(held,))
-            earlier_boot.unlock(restic)
+            restic_locks.clear(self._settings, restic, alone=True)
             try:
                 yield restic
             finally:

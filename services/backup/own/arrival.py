@@ -9,7 +9,7 @@ import shutil
 from dataclasses import replace
 from pathlib import Path
 
-from services.backup import earlier_boot
+from services.backup import restic_locks
 from services.backup.damage import files
 from services.backup.own import places
 from services.backup.parts import Say
@@ -79,7 +79,7 @@ def _follow_password(settings: Settings) -> None:
             if not _former(settings).exists():
                 raise
             former = Restic(replace(given, password_file=str(_former(settings))))
-            earlier_boot.unlock(former)
+            restic_locks.clear(settings, former)
             former.run("key", "passwd", f"--new-password-file={settings.password_file}")
     atomic.write(_former(settings), Path(settings.password_file).read_bytes())
 

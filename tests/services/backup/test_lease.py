@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
+import hashlib
 import subprocess
 import time
+from contextlib import ExitStack
 from dataclasses import replace
+from datetime import UTC, datetime
 
 import pytest
 from harness.waiting import eventually
 from labs.backup_site import ONLY_LAST, Site
 
-from services.backup import handover, lease, removals, status, store, take
+from services.backup import handover, lease, removals, restic_locks, retention, status, store, take
+from services.backup.archive import places
 from services.backup.damage import record
 from services.backup.damage.copies import Copies
 from utopia_lib.backups.catalogue import DRAFT
-from utopia_lib.backups.errors import StandbyError
+from utopia_lib.backups.errors import BusyError, StandbyError
 from utopia_lib.service.accounts.removals import LOST
 
 pytestmark = pytest.mark.services
@@ -32,7 +36,7 @@ def grant(site, term, seconds=3600):
 
 
 @pytest.mark.parametrize(("term", "seconds"), [("one", -1), ("two", 3600), ("", 3600)])
-def test_restic_ends_with_its_term_and_leaves_no_lock(site, term, seconds):
+def test_restic_ends_with_its_term_and_keeps_its_lock_to_the_end(site, term, seconds):
     restic = store.restic(site.settings)
     with restic.start("backup", "--stdin", stdin=subprocess.PIPE) as run:
         run.process.stdin.write(bytes(1 << 20))  # it reads only after it has the lock
@@ -41,7 +45,48 @@ def test_restic_ends_with_its_term_and_leaves_no_lock(site, term, seconds):
             run.finish()
     with pytest.raises(StandbyError):
         restic.prune()
-    assert restic.run("list", "--no-lock", "--quiet", "locks")[0] == b"" and not site.catalogue().tags
+    assert len(locks(site)) == 1 and not site.catalogue().tags
+    grant(site, "three")
+    site.take_application("a/db", b"rows")
+    assert not locks(site)
+
+
+def locks(site):
+    return list((site.destination / "locks").iterdir())
+
+
+@pytest.mark.parametrize(("exclusive", "minutes"), [(True, 1), (True, 600), (False, 600)])
+def test_a_lock_of_any_age_stays_until_the_other_service_rests(site, exclusive, minutes):
+    host = "other"
+    settings, taken = site.settings, datetime.fromtimestamp(time.time() - 60 * minutes, UTC).isoformat()
+    sealed = site.sealed({"time": taken, "exclusive": exclusive, "hostname": host, "pid": 1 << 30})
+    (lock := site.destination / "locks" / hashlib.sha256(sealed).hexdigest()).write_bytes(sealed)
+    restic_locks.note_peer(settings, host, "an earlier term", rests=True)
+    restic_locks.note_peer(settings, host, "one", rests=False)
+    with pytest.raises(BusyError, match=f"restic on {host} has locked") as caught:
+        site.take_application("a/db", b"rows") if exclusive else retention.leftovers(settings, print, prune=True)
+    assert "node replace" in caught.value.next_step
+    assert exclusive or [site.take_application("a/db", b"rows").name] == site.names()
+    assert locks(site) == [lock]
+    restic_locks.note_peer(settings, host, "one", rests=True)
+    retention.leftovers(settings, print, prune=True)
+    assert not locks(site)
+
+
+def test_a_service_rests_only_when_its_term_and_its_restic_have_ended(site):
+    def rests():
+        return handover.offer(site.settings, "")["rests"]
+
+    assert not rests()
+    with ExitStack() as stack:
+        with store.adding(site.settings) as restic:  # our process ends, and restic stays
+            run = stack.enter_context(replace(restic, fence=None).start("backup", "--stdin", stdin=subprocess.PIPE))
+        grant(site, "one", -1)
+        assert not rests()
+        run.stop()
+    assert rests()
+    with places.steady(site.settings):
+        assert not rests()
 
 
 def test_a_lease_is_void_on_another_node_and_after_a_boot(site, monkeypatch):
