@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from contextlib import suppress
 from http import HTTPStatus
 from typing import Any
 
@@ -14,6 +16,7 @@ from bootstrap.state.secrets import Secrets
 from bootstrap.topology import backup, registry
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.registry import PULL, ROLE
+from utopia_lib.base import atomic
 from utopia_lib.model.definition import trees
 from utopia_lib.model.image_name import ImageName
 from utopia_lib.model.names import some
@@ -21,6 +24,7 @@ from utopia_lib.model.names import some
 _RELEASE = "UTOPIA_RELEASE"  # the console sets this label after it has found the image
 _AT_ONCE = 1000  # names in one request
 _PATIENT_SECONDS = 30.0
+_STEPS = "lost-images.json"  # in the state folder: image -> step, for those that the last restore did not bring back
 
 
 def check(view: View) -> list[Health]:
@@ -37,14 +41,40 @@ def check(view: View) -> list[Health]:
 
 def lost(cluster: Cluster) -> list[str]:
     """Return the problems as lines, for the end of a restore."""
+    view, nodes = _patiently(cluster)
+    return [f"registry: {row.detail}: {row.next_step}" for row in (problems(view, nodes, each=False) if nodes else ())]
+
+
+def lacking(cluster: Cluster) -> tuple[str, list[str]]:
+    """Return a registry that answers, and the live images that none has. `lost` reports those that do not answer."""
+    (view, nodes), own, found = _patiently(cluster), registry.of(cluster).get("pull", ""), {}
+    wanted = {each for each in live(marathon.applications(view), own).values() if ImageName.of(each).registry == own}
+    for node in nodes:
+        with suppress(UnansweredError):
+            found[node.name] = _lacking(view, node, sorted(wanted)) or set()
+    return next(iter(found), ""), sorted(set.intersection(*found.values())) if found else []
+
+
+def note_steps(env: str, steps: Mapping[str, str]) -> None:
+    """Record what helps for each image that a restore has not brought back, so that `status` advises no other."""
+    atomic.write(paths.state_dir(env) / _STEPS, json.dumps(steps))
+
+
+def _noted_steps(env: str) -> dict[str, str]:
+    try:
+        return dict(json.loads((paths.state_path(env) / _STEPS).read_bytes()))
+    except FileNotFoundError:
+        return {}
+
+
+def _patiently(cluster: Cluster) -> tuple[View, Sequence[Node]]:
     secrets, name = Secrets(cluster.env), marathon.SECRET
     logins = {name: Login("operator", secrets.value(name))} if name in secrets.names() else {}
     view = View(cluster, seconds=_PATIENT_SECONDS, logins=logins)
     nodes: Sequence[Node] = cluster.with_role(ROLE)
     if nodes[1:]:  # a dead one must not cost all that patience
         nodes = _serving(cluster, sites.check_of(ROLE)(View(cluster))) or nodes
-    rows = problems(view, nodes, each=False) if nodes else []
-    return [f"registry: {row.detail}; restore another backup's images, or deploy again" for row in rows]
+    return view, nodes
 
 
 def problems(view: View, nodes: Iterable[Node], *, each: bool = True) -> list[Health]:
@@ -88,11 +118,14 @@ def live(apps: Iterable[Mapping[str, Any]], own: str) -> dict[str, str]:
 
 
 def judged(view: View, node: str, wanted: Mapping[str, str], lacking: Collection[str]) -> list[Health]:
-    """Return a row for lost images, and one for those that have the registry's name of another domain."""
+    """Return rows for lost images, and one for those that have the registry's name of another domain."""
     own, rows = registry.of(view.cluster)["pull"], []
     ours = {app for app, image in wanted.items() if ImageName.of(image).registry == own}
-    if lost := sorted(app for app in ours if wanted[app] in lacking):
-        step = view.command("restore --part images") if view.cluster.with_role(backup.ROLE) else "utopia deploy"
+    first = view.command("restore --part images") if view.cluster.with_role(backup.ROLE) else "utopia deploy"
+    noted = _noted_steps(view.cluster.env)
+    steps = {app: noted.get(wanted[app], first) for app in sorted(ours) if wanted[app] in lacking}
+    for step in dict.fromkeys(steps.values()):
+        lost = [app for app in steps if steps[app] == step]
         rows.append(Health(ROLE, node, "degraded", f"lacks the image of the live release of {some(lost)}", step))
     if renamed := sorted(app for app in wanted.keys() - ours if wanted[app] not in lacking):
         former = ImageName.of(wanted[renamed[0]]).registry

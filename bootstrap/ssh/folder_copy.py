@@ -1,4 +1,4 @@
-"""Copy a folder from one node to another through this computer. Nodes have no SSH keys for each other."""
+"""Copy a folder or a stream from one node to another through this computer. Nodes have no SSH keys."""
 
 from __future__ import annotations
 
@@ -39,22 +39,35 @@ def copy(hosts: Hosts, folder: str, source: str, target: str) -> str:
 
     Raise MachinesError or UnreachableError. The target's files stay until the copy is complete.
     """
+    what = f"cannot copy {folder} from {source} to {target}"
 
     def command(script: str) -> str:
         return shlex.join(["bash", "-c", script, "copy", folder])
 
-    def checked(result: Result) -> str:
-        what = f"cannot copy {folder} from {source} to {target}"
-        result.require(MachinesError, what, where=f"node {result.name}")
-        return result.out.strip()
-
-    if not checked(hosts.run(source, command('[ ! -d "$1" ] || echo exists'), sudo=True, stdin="")):
+    if not _checked(hosts.run(source, command('[ ! -d "$1" ] || echo exists'), sudo=True, stdin=""), what):
         return ""
+    _transfer(hosts, source, command(_PACK), target, command(_UNPACK), what=what)
+    return _checked(hosts.run(target, command(_SWAP), sudo=True, stdin="", timeout=_SECONDS), what)
+
+
+def pipe(hosts: Hosts, source: str, producer: str, target: str, consumer: str, *, what: str) -> None:
+    """Pass the output of a command on one node to a command on another. Raise MachinesError or UnreachableError."""
+    scripts = (f"{producer} | gzip -1 | base64 -w 65536", f"gzip -d | {consumer}")
+    pack, unpack = (shlex.join(["bash", "-o", "pipefail", "-c", script]) for script in scripts)
+    _transfer(hosts, source, pack, target, unpack, what=what)
+
+
+def _checked(result: Result, what: str) -> str:
+    result.require(MachinesError, what, where=f"node {result.name}")
+    return result.out.strip()
+
+
+def _transfer(hosts: Hosts, source: str, pack: str, target: str, unpack: str, *, what: str) -> None:
     reading, writing = os.pipe()
 
     def receive() -> Result:
         with os.fdopen(reading, "rb") as stream:
-            return hosts.run(target, command(_UNPACK), sudo=True, stdin=stream, timeout=_SECONDS)
+            return hosts.run(target, unpack, sudo=True, stdin=stream, timeout=_SECONDS)
 
     def send() -> Result:
         with os.fdopen(writing, "wb") as stream:
@@ -62,13 +75,12 @@ def copy(hosts: Hosts, folder: str, source: str, target: str) -> str:
             def forward(line: str) -> None:
                 stream.write(base64.b64decode(line))
 
-            return hosts.run(source, command(_PACK), sudo=True, stdin="", timeout=_SECONDS, on_line=forward)
+            return hosts.run(source, pack, sudo=True, stdin="", timeout=_SECONDS, on_line=forward)
 
     with ThreadPoolExecutor(max_workers=2) as pool:
         sent, received = pool.submit(send), pool.submit(receive)
     error = sent.exception()
     if error and isinstance(error.__cause__ or error, BrokenPipeError):  # the target has given up, and knows why
-        checked(received.result())
-    checked(sent.result())
-    checked(received.result())
-    return checked(hosts.run(target, command(_SWAP), sudo=True, stdin="", timeout=_SECONDS))
+        _checked(received.result(), what)
+    _checked(sent.result(), what)
+    _checked(received.result(), what)

@@ -7,8 +7,9 @@ import logging
 import sys
 from functools import partial
 
-from services.registry import garbage, offers
+from services.registry import garbage, offers, saved_image
 from services.registry.copies import Copies
+from services.registry.errors import RegistryError
 from services.registry.owners import Owners
 from services.registry.pair import Pair
 from services.registry.peer import Peer
@@ -32,9 +33,14 @@ def main(argv: list[str] | None = None) -> int:
     """Return the exit status: 0 after SIGTERM, 1 if it cannot work, 2 for wrong settings."""
     parser = daemon.parser("utopia-registry", "container images of the platform's teams")
     parser.add_argument("--collect-garbage", action="store_true", help="remove images that no release needs, then exit")
+    parser.add_argument("--store", metavar="NAME:TAG", help="read the output of `docker save`, then exit")
     options = parser.parse_args(argv)
     daemon.log_to_journal()
     logging.getLogger("kazoo").setLevel(logging.WARNING)
+    if options.store:
+        return daemon.run(
+            log, lambda: saved_image.put(load(options.config), options.store, sys.stdin.buffer), RegistryError
+        )
     work = check if options.check else garbage.collect if options.collect_garbage else serve
     return daemon.run(log, lambda: work(load(options.config)), garbage.GarbageError)
 

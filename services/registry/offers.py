@@ -9,6 +9,7 @@ import asyncio
 import logging
 import tarfile
 from collections.abc import Mapping
+from typing import IO
 
 import orjson
 from yarl import URL
@@ -43,34 +44,36 @@ async def keep(storage: str, offers: Mapping[str, str], pushes: Pushes) -> None:
 async def put(client: http.Client, name: str, tag: str, file: str, pushes: Pushes) -> bool:
     """Put one image into the registry. Return False if the tag had this image already."""
     with tarfile.open(file) as archive:
-        (entry,) = orjson.loads(_read(archive, "index.json"))["manifests"]
+        (entry,) = orjson.loads(member(archive, "index.json").read())["manifests"]
         place = f"/v2/{name}/manifests/{tag}"
         answer = await client.request("HEAD", place, headers={"Accept": entry["mediaType"]})
         is_tagged = answer.headers.get("Docker-Content-Digest") == entry["digest"]
-        manifest = _read(archive, _path(entry["digest"]))
+        manifest = member(archive, _path(entry["digest"])).read()
         document = orjson.loads(manifest)
         async with pushes.request():
-            for blob in (document["config"], *document["layers"]):
-                await _put_blob(client, name, blob["digest"], archive)  # a tag does not prove that it exists
+            for blob in (document["config"], *document["layers"]):  # a tag does not prove that they exist
+                await put_blob(client, name, blob["digest"], member(archive, _path(blob["digest"])))
             if is_tagged:
                 return False
             await client.request("PUT", place, data=manifest, headers={"Content-Type": entry["mediaType"]}, check=True)
     return True
 
 
-async def _put_blob(client: http.Client, name: str, digest: str, archive: tarfile.TarFile) -> None:
+async def put_blob(client: http.Client, name: str, digest: str, content: IO[bytes]) -> None:
+    """Upload a blob, unless the repository has it."""
     if (await client.request("HEAD", f"/v2/{name}/blobs/{digest}")).status != 200:
         begun = await client.request("POST", f"/v2/{name}/blobs/uploads/", check=True)
         place = URL(begun.headers["Location"]).raw_path_qs
-        await client.request("PUT", f"{place}&digest={digest}", data=archive.extractfile(_path(digest)), check=True)
+        await client.request("PUT", f"{place}&digest={digest}", data=content, check=True)
 
 
 def _path(digest: str) -> str:
     return f"blobs/{digest.replace(':', '/')}"
 
 
-def _read(archive: tarfile.TarFile, name: str) -> bytes:
+def member(archive: tarfile.TarFile, name: str) -> IO[bytes]:
+    """Return a file of an archive. Raise KeyError or ValueError."""
     content = archive.extractfile(name)
     if content is None:
         raise ValueError(f"{name} is not a file")
-    return content.read()
+    return content

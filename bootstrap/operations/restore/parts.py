@@ -11,11 +11,10 @@ from bootstrap.base import paths
 from bootstrap.base.errors import BackupError, RefusedError, UsageError
 from bootstrap.base.report import Report
 from bootstrap.drivers.docker import DockerDriver
-from bootstrap.health import images
 from bootstrap.operations import LATEST, new_hosts
 from bootstrap.operations.node import start
 from bootstrap.operations.node.order import Operation
-from bootstrap.operations.restore import plans, roles
+from bootstrap.operations.restore import from_hosts, plans, roles
 from bootstrap.operations.restore.proposal import Proposal
 from bootstrap.operations.restore.request import Request, own_lineage
 from bootstrap.operations.run import run_operation
@@ -49,13 +48,15 @@ class Admin(Proposal):
         self._is_behind = not seen or seen in contents.state.history[:-1]
         had_images = any(each.name == lost for each in self.cluster.with_role(registry.ROLE)) and manifest.of("images")
         self._loads = ["images"] if had_images else []
+        later = "the other registry" if self.cluster.with_role(registry.ROLE)[1:] else "the agents that run them"
         self.action = f"replaces {lost}"
         self.effects = [
             *request.describe(manifest),
             request.about_topology(),
             request.about_state(contents.state) if self._is_behind else "keeps the state folder, which is not older",
             f"gives up the old {lost} with all its files, and sets up a new one",
-            *(["loads the images; those that were pushed after the backup are lost"] if had_images else []),
+            *(f"gives up the data of {name} there" for name in self._given_up),
+            *([f"loads the images; later ones come from {later}"] if had_images else []),
         ]
         self.done, self.failed = f"restored {lost} from backup {self.backup}", f"{lost} is not restored"
 
@@ -81,7 +82,8 @@ class Admin(Proposal):
         outcome = start.run(context, phases, request.report)
         if not outcome.errors:
             with closing(Context(context.plan, request.report.progress)) as after:
-                self.lacks = [*images.lost(context.cluster), *last_copies.afterwards(after, self._given_up)]
+                still_lost = [name for name in self._given_up if not (name == registry.ROLE and self._loads)]
+                self.lacks = [*from_hosts.complete(after), *last_copies.afterwards(after, still_lost)]
         return outcome
 
     def _replacement(self, cluster: Cluster) -> tuple[Operation, tuple[Phase, ...]]:
@@ -109,9 +111,11 @@ class Loaded(Proposal):
         return plans.part(self._plan, self.backup, self._part)
 
     def run(self) -> Outcome:
-        """Run the phases, and find the images that are still missing."""
+        """Run the phases, and take the images that are still missing from the agents."""
         outcome = run_operation(Context(self._plan, self._report.progress), self.phases(), self._report)
-        self.lacks = images.lost(self.cluster) if self._part == "images" and not outcome.errors else []
+        if self._part == "images" and not outcome.errors:
+            with closing(Context(self._plan, self._report.progress)) as after:
+                self.lacks = from_hosts.complete(after)
         return outcome
 
 

@@ -4,6 +4,7 @@ import json
 import shutil
 import time
 from dataclasses import replace
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -16,13 +17,15 @@ from bootstrap.base import engine, paths, terminal
 from bootstrap.base.errors import BackupError, ExitStatus
 from bootstrap.base.report import Report
 from bootstrap.cli.restore import platform
+from bootstrap.operations.restore import parts as restore_parts
 from bootstrap.operations.restore import whole as restore_whole
 from bootstrap.phases import PhaseResult
 from bootstrap.phases.execute import Outcome, PhaseOutcome
+from bootstrap.phases.live import last_copies, safety
 from bootstrap.state import shared_files, unfinished_restore
 from bootstrap.state.shared_files import Snapshot
 from bootstrap.topology import release_record
-from services.backup import parts, take
+from services.backup import admin_files, lease, parts, take
 from services.backup.settings import Agents, Endpoints, Settings
 from utopia_lib.backups import batches
 from utopia_lib.backups.restic import Restic
@@ -270,3 +273,44 @@ def test_only_a_complete_restore_succeeds(capsys, warning, lacks, status):
     restore = SimpleNamespace(lacks=lacks, done="", failed="", backup="")
     assert platform._show(restore, outcome, Report(as_json=True)) == status
     assert json.loads(capsys.readouterr().out)["status"] == status
+
+
+def test_a_backup_of_the_second_service_restores_the_admin_nodes_files(laptop, tmp_path):
+    laptop.copy_destination(tmp_path / "copy")
+    absent = dict.fromkeys(("state_file", "release_file", "topology_folder"), str(tmp_path / "absent"))
+    pair = {"bind": "127.0.0.1:1", "peer": "127.0.0.1:2", "is_second": True}
+    second = replace(laptop.settings, folder=str(tmp_path / "second"), **pair, **absent)
+    lease.write(second, "one", lease.now() + 3600)
+    admin_files.keep(second, admin_files.packed(laptop.settings))
+    taken = take.platform(second, print, named=_part)
+    laptop.capsys.readouterr()
+    assert not taken.missing
+    assert laptop.restore("--plan")["backup"] == taken.name
+    assert laptop.restore("--part", "state", "--yes", "live")["backup"] == taken.name
+    assert laptop.topology.read_text() == Path(laptop.settings.topology_folder, "cluster.yaml").read_text()
+    files = shared_files.read("live")
+    assert (files["ca/ca.crt"], files["secrets/salt-api"]) == (b"ca", b"saved")
+    assert release_record.read("live").first == "0.2.0"
+
+
+def test_an_admin_node_with_data_is_given_up_only_by_name(laptop, monkeypatch):
+    def run(context, _phases, _report):
+        """Judge the loss as the first phase does."""
+        safety.refuse_loss(context, context.order.nodes, for_good=True, lost=context.order.lost)
+        return Outcome("live", 0.0, (), ())
+
+    copy = last_copies.Copy("shop/db", "admin-1 has the data of shop/db", "start admin-1 again", "data")
+    listed = {"backups": [each.as_json() for each in Reader(laptop.settings.access, print).backups("live")]}
+    monkeypatch.setattr(last_copies, "find", lambda *_, **__: [copy])
+    monkeypatch.setattr("bootstrap.backups.service.call", lambda *_: listed)
+    monkeypatch.setattr(restore_parts.start, "run", run)
+    monkeypatch.setattr(restore_parts.new_hosts, "record", lambda cluster, *_, **__: cluster)
+    laptop.capsys.readouterr()
+    words = ("--part", "admin", "--yes", "live")
+    (line,) = laptop.restore(*words, status=ExitStatus.REFUSED)["lines"]
+    assert "add --accept-data-loss shop/db" in line
+    laptop.restore(*words, "--accept-data-loss", "shop/other", status=ExitStatus.REFUSED)
+    found = laptop.restore(*words, "--accept-data-loss", "shop/db", status=ExitStatus.BACKUP)
+    assert "gives up the data of shop/db there" in found["effects"]
+    assert ["`utopia data restore -a shop/db --to HOST` restores" in each for each in found["lacks"]] == [True]
+    laptop.restore("--accept-data-loss", "shop/db", status=ExitStatus.USAGE)
