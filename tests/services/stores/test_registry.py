@@ -11,7 +11,6 @@ import tarfile
 import urllib.request
 from types import SimpleNamespace
 
-import aiohttp
 import pytest
 from harness.free_ports import free_port, listens
 from harness.waiting import eventually
@@ -22,6 +21,7 @@ from bootstrap.base import engine, paths
 from bootstrap.operations.stores.repair import Repair
 from services.registry import offers
 from services.registry.pushes import Pushes
+from utopia_lib.http import asynchronous as http
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly]
 IMAGE = "application/vnd.oci.image.manifest.v1+json"
@@ -69,7 +69,7 @@ class Images(StoreLab):
                 archive.addfile(entry, io.BytesIO(content))
 
         async def put():
-            async with aiohttp.ClientSession(f"http://127.0.0.1:{self.port}") as client:
+            async with http.Client(f"http://127.0.0.1:{self.port}") as client:
                 await offers.put(client, name, "latest", str(self.folder / "image.tar"), Pushes(str(self.folder), 0))
 
         asyncio.run(put())
