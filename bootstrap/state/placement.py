@@ -7,7 +7,7 @@ from ipaddress import IPv4Address
 
 from bootstrap.state import node_records
 from bootstrap.state.node_records import MOVING, PLACED, Facts
-from bootstrap.topology import config, ensemble_record
+from bootstrap.topology import backup, config, ensemble_record
 from bootstrap.topology.ensemble_record import ROLE as ZOOKEEPER
 from bootstrap.topology.model import Cluster, Node
 from bootstrap.topology.stages import Route
@@ -41,9 +41,12 @@ def add(cluster: Cluster, roles: Mapping[str, Collection[str]]) -> bool:
     before = node_records.read(cluster.env, PLACED)
     sole = {role for role in roles if cluster.roles[role].carry}
     records = {name: _without(facts, sole) for name, facts in before.items()}
+    second = [node.name for node in backup.nodes(cluster)[1:]]  # no role of its own node implies that service
     for node in cluster.nodes:
         own = {role for role in node.roles if role in sole or node.name in roles.get(role, ())}
-        if own := {role for role in own if not cluster.roles[role].added}:
+        if own := {
+            role for role in own if not cluster.roles[role].added or (role == backup.ROLE and node.name in second)
+        }:
             facts = {**records.get(node.name, _NEW), "compact": node.compact}
             if "mesos-agent" in own:
                 facts |= {"attributes": dict(node.attributes), "resources": dict(node.resources)}

@@ -35,8 +35,12 @@ def install(stage: Stage, context: Context, phase: Phase) -> PhaseResult:
 def carry(route: Route, stage: Stage, context: Context, phase: Phase) -> PhaseResult:
     """Hand the roles over. Once that is recorded, the new nodes have the true data, and nothing is copied again."""
     cluster, warnings = context.cluster, list[str]()
+    former, later = ({node.name for node in backup.nodes(each)[1:]} for each in (cluster, route.cluster(stage.after)))
     for role in sorted(stage.roles, key=lambda role: bool(cluster.roles[role].leader)):  # the masters pause shortest
         source = _source(context, role, stage)
+        if role in (registry.ROLE, ADMIN_ROLE):
+            for name in former - later:  # else it could write beside a service that no longer stands for election
+                retiring.stop(context, name, [backup.ROLE])
         for name in (*sorted(stage.before[role] - {source}), source):
             retiring.stop(context, name, [role])
         for name in sorted(stage.after[role] - {source}):

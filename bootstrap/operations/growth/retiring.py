@@ -36,8 +36,8 @@ done
 
 def stop(context: Context, name: str, roles: Collection[str]) -> None:
     """Stop the services of `roles` on a node gently. They do not return with a reboot. Raise MachinesError."""
-    cluster, lost = context.cluster, with_added(context.cluster, roles)
-    node = _node(cluster, name)
+    cluster, node = context.cluster, _node(context.cluster, name)
+    lost = _lost(cluster, node, roles)
     folders = [paths.SALT / component / "files" for component in sorted(_components(cluster, node, lost))]
     units = [file.name for kind in _KINDS for folder in folders for file in sorted(folder.glob(f"*[!@].{kind}"))]
     units += cluster.roles[ADMIN_ROLE].units if ADMIN_ROLE in lost else ()
@@ -56,8 +56,9 @@ def retire(context: Context, phase: Phase, *, only_own: bool = False) -> PhaseRe
             continue
         context.progress(phase.name, f"removing {', '.join(roles)}", node=name)
         stop(context, name, roles)
-        moved = with_added(cluster, (role for role in roles if cluster.with_role(role) or cluster.roles[role].folder))
-        files = set(wiping.doomed(settings, _components(cluster, _node(cluster, name), moved), cluster.own_roles))
+        node = _node(cluster, name)
+        moved = _lost(cluster, node, [role for role in roles if cluster.with_role(role) or cluster.roles[role].folder])
+        files = set(wiping.doomed(settings, _components(cluster, node, moved), cluster.own_roles))
         files -= set(wiping.doomed(settings, context.plan.node_pillar[name]["components"], cluster.own_roles))
         files |= set(wiping.OF_ADMIN if ADMIN_ROLE in roles else ())
         _run(context, name, f"rm -rf --one-file-system -- {shlex.join(sorted(files))}", "cannot delete our secrets")
@@ -65,6 +66,12 @@ def retire(context: Context, phase: Phase, *, only_own: bool = False) -> PhaseRe
         changes[name] = len(roles)
         warnings += _left_behind(context, name, moved)
     return PhaseResult(changes=changes, warnings=tuple(warnings))
+
+
+def _lost(cluster: Cluster, node: Node, roles: Collection[str]) -> tuple[str, ...]:
+    """Return `roles`, and those that leave with them. A former admin node may have the second backup service now."""
+    kept = node.roles if set(roles).isdisjoint(node.roles) else ()
+    return tuple(role for role in with_added(cluster, roles) if role not in kept)
 
 
 def _left_behind(context: Context, name: str, moved: Collection[str]) -> list[str]:

@@ -154,3 +154,63 @@ def test_nothing_moves_without_consent_or_in_a_partial_run(site):
     assert (status, "needs stages" in text, site.done) == (ExitStatus.REFUSED, True, [])
     first = json.loads(site.bootstrap("plan")[1])["stages"][0]
     assert first == {"name": "join-control-1", "summary": "zookeeper to control-1"}
+
+
+@pytest.fixture
+def pair(site, monkeypatch):
+    """Return the site with a registry on control-1, its admin node, and on control-2, which has the second backups."""
+    assert site.bootstrap(ALL)[0] == ExitStatus.OK
+    for name in ("given-backup-password", "given-backup-s3"):
+        shared_files.put(paths.state_dir("lab"), f"secrets/{name}", b"a-long-enough-key:of-the-test")
+    site.document.setdefault("settings", {})["utopia-backup"] = {"destination": "s3:https://s3.example.com/backups"}
+    site.document["nodes"]["control-1"]["roles"].append("registry")
+    status, text = site.bootstrap(ALL)
+    assert status == ExitStatus.OK, text
+    site.lag = ""
+    monkeypatch.setattr(carrying.registries, "obstacle", lambda *_: site.lag)
+    site.done.clear()
+    return site
+
+
+def move(site, role, old, new=""):
+    site.document["nodes"][old]["roles"].remove(role)
+    if new:
+        site.document["nodes"][new]["roles"].append(role)
+
+
+def named(site, word):
+    """Return the steps whose script has a word."""
+    found = (each for each in site.done if word in each.replace(";", " ").split())
+    return [each.partition("\n")[0] for each in found]
+
+
+@pytest.mark.parametrize(("old", "new"), [("control-1", ""), ("control-2", ""), ("control-2", "control-3")])
+def test_the_second_backup_service_and_its_secrets_leave_with_a_registry(pair, old, new):
+    move(pair, "registry", old, new)
+    pair.lag = "it has not yet copied 1 of them"
+    status, text = pair.bootstrap(ALL)
+    assert (status, pair.lag in text, named(pair, "utopia-registry.service")) == (ExitStatus.REFUSED, True, [])
+    assert not named(pair, "utopia-backup.service")
+    pair.lag = ""
+    assert pair.bootstrap(ALL)[0] == ExitStatus.OK
+    assert [each for each in pair.done if each.startswith("copy")] == [
+        f"copy /var/lib/docker-registry to {new}"
+    ] * bool(new)
+    assert {each.partition(":")[0] for each in named(pair, "utopia-backup.service")} == {"control-2"}
+    stop = next(each for each in pair.done if "utopia-backup.service" in each)
+    assert "salt from control-1" in pair.done[pair.done.index(stop) :], "both services would write"
+    for secrets in ("/etc/utopia-backup", "/var/lib/utopia-backup/admin-files"):
+        assert named(pair, secrets) == ["control-2: delete our secrets"]
+    pair.done.clear()
+    assert (pair.bootstrap("cluster")[0], named(pair, "utopia-backup.service")) == (ExitStatus.OK, [])
+
+
+def test_a_former_admin_node_keeps_the_second_backup_service(pair):
+    move(pair, "admin", "control-1", "control-2")
+    status, text = pair.bootstrap(ALL)
+    assert status == ExitStatus.OK, text
+    copy = pair.done.index("copy /var/lib/utopia-backup to control-2")
+    before, after = (SimpleNamespace(done=each) for each in (pair.done[:copy], pair.done[copy:]))
+    assert named(before, "utopia-backup.service") == ["control-2: stop backup", "control-1: stop admin"]
+    assert named(after, "utopia-backup.service") == named(after, "/etc/utopia-backup") == []
+    assert named(after, "/var/lib/utopia/shared-state") == ["control-1: delete our secrets"]
