@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import random
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 import yaml
+from samples.three_hosts import three_hosts
 
 from bootstrap.base import paths
 from bootstrap.base.errors import BusyError, UsageError
-from bootstrap.operations.rotation import steps, table
+from bootstrap.operations.rotation import finish, steps, table
 from bootstrap.state.rotation import STAGES, Record
 from bootstrap.state.secrets import is_password
 from bootstrap.topology import config, plan
@@ -90,3 +92,41 @@ def test_all_wrong_names_are_reported_at_once() -> None:
     assert "derived from secrets-key" in derived
     assert "nothing of that name" in path
     assert "given-newrelic-license" not in table.expand(given, ["all"])
+
+
+TWICE, BOTH = ("registry", "alerts", "backup"), ("admin-1", "control-1")
+
+
+@pytest.fixture(scope="module")
+def three(tmp_path_factory):
+    return plan.make(config.load(three_hosts(tmp_path_factory.mktemp("site"))))
+
+
+def reached(made, word):
+    """Return stage:role -> its nodes."""
+    found: dict[str, set[str]] = {}
+    for phase in steps.phases(made, [word], Record()):
+        found.setdefault(f"{phase.name.partition(':')[0]}:{phase.role}", set()).update(phase.nodes)
+    return found
+
+
+@pytest.mark.parametrize("role", TWICE)
+def test_each_value_of_a_role_with_two_nodes_reaches_both(three, role):
+    passwords = list(filter(is_password, table.secrets_of_role(three.cluster, three.cluster.roles[role])))
+    assert passwords
+    for word in (*passwords, "ca", "certificates"):
+        is_once = word == "certificates" or (word in passwords and table.password(word).gap)
+        found = reached(three, word)
+        assert all(found[f"{stage}:{role}"] == set(BOTH) for stage in (["switch"] if is_once else STAGES)), word
+    assert all(set(passwords) <= set(three.secrets[node]) for node in BOTH)
+    names = [name.format(domain=three.cluster.domain) for name in three.cluster.roles[role].names]
+    assert names and all(set(names) <= set(three.certificates[node]) for node in BOTH)
+
+
+def test_the_old_passwords_are_tried_at_both_nodes(three, monkeypatch):
+    tried = set()
+    monkeypatch.setattr(finish, "_try", lambda _, name, door, node: tried.add((name, door.port, node.name)))
+    places = {"registry-pull": ["https"], "registry-backup": ["https"], "backup-operator": ["https"]}
+    places["prometheus-operator"] = ["prometheus", "alertmanager"]
+    finish._try_all(SimpleNamespace(cluster=three.cluster, plan=three), list(places))
+    assert tried == {(name, port, node) for name, ports in places.items() for port in ports for node in BOTH}
