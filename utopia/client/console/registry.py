@@ -18,19 +18,14 @@ from utopia_lib.base.sizes import byte_size
 from utopia_lib.console import edges
 from utopia_lib.console.environments import Environment
 from utopia_lib.http.blocking import Body, Login, Response
+from utopia_lib.messages.manifests import ACCEPTED, KINDS
 
 Json = dict[str, Any]
 
 PIECE = 1 << 20
 OCI = "application/vnd.oci.image"
 _LARGEST_MANIFEST = 4 << 20  # docker-registry's own limit
-_MANIFESTS = (
-    f"{OCI}.index.v1+json",
-    f"{OCI}.manifest.v1+json",
-    "application/vnd.docker.distribution.manifest.list.v2+json",
-    "application/vnd.docker.distribution.manifest.v2+json",
-)
-_ACCEPT = {"Accept": ", ".join(_MANIFESTS)}
+_ACCEPT = {"Accept": ACCEPTED}
 _PROGRESS_SECONDS = 2.0
 _CONNECT_SECONDS = 10.0
 _SILENCE_SECONDS = 300.0  # a registry checks a whole layer before it answers
@@ -110,7 +105,7 @@ def manifest(source: Repository, reference: str) -> Manifest:
             answer.read(_LARGEST_MANIFEST), answer.headers.get("Content-Type", "").partition(";")[0].strip()
         )
         expected = reference if ":" in reference else answer.headers.get("Docker-Content-Digest")
-    if expected != digest_of(found.content) or found.kind not in _MANIFESTS:
+    if expected != digest_of(found.content) or found.kind not in KINDS:
         raise source.failure(f"its answer is not the image {reference}", Exit.INVALID)
     return found
 

@@ -86,7 +86,7 @@ class Connection:
 
     async def start(self) -> None:
         """Connect. Raise ConnectError."""
-        self._client.add_listener(self._state_changed)
+        self._client.add_listener(lambda state: self._soon(self._follow, state))
         try:
             await self._loop.run_in_executor(None, lambda: self._client.start(self._connect_timeout))
         except (KazooTimeoutError, exceptions.KazooException, OSError) as error:
@@ -99,19 +99,18 @@ class Connection:
         self._closing = True
         if self._patience:
             self._patience.cancel()
-        loop = asyncio.get_running_loop()
-        await loop.run_in_executor(None, self._client.stop)
-        await loop.run_in_executor(None, self._client.close)
+        await asyncio.to_thread(self._client.stop)
+        await asyncio.to_thread(self._client.close)
 
     @property
     def connected(self) -> bool:
         """Return whether there is a connection now."""
         return self._connected.is_set()
 
-    def _state_changed(self, state: str) -> None:
-        """Handle a change of state. Runs in kazoo's thread."""
+    def _soon(self, callback: Callable[..., None], *arguments: Any) -> None:
+        """Pass a call from kazoo's thread to the loop."""
         with contextlib.suppress(RuntimeError):  # the loop is closed
-            self._loop.call_soon_threadsafe(self._follow, state)
+            self._loop.call_soon_threadsafe(callback, *arguments)
 
     def _follow(self, state: str) -> None:
         for path in list(self._changes):  # their watches are lost
@@ -166,11 +165,7 @@ class Connection:
                 else:
                     future.set_exception(asked.exception)
 
-        def done(_: Any) -> None:
-            with contextlib.suppress(RuntimeError):  # the loop is closed
-                loop.call_soon_threadsafe(finish)
-
-        asked.rawlink(done)
+        asked.rawlink(lambda _: self._soon(finish))
         try:
             return await future
         except (exceptions.SessionExpiredError, exceptions.ConnectionClosedError) as error:
@@ -185,11 +180,11 @@ class Connection:
             try:
                 return await self._result(ask())
             except BROKEN:
-                self._connected.clear()
                 await self._settle()
 
     async def _settle(self) -> None:
         """Wait for the new state, because kazoo may report the broken operation first."""
+        self._connected.clear()
         await asyncio.sleep(0.05)
         if self._client.connected:
             self._connected.set()
@@ -213,7 +208,6 @@ class Connection:
         try:
             await self._result(ask())
         except BROKEN:
-            self._connected.clear()
             await self._settle()
             await self.sync(path)
             return False
@@ -266,14 +260,7 @@ class Connection:
         """Return the names below a node; [] if it does not exist. `watch` is called in the loop at the next change of
         the children, or when the connection breaks.
         """
-        loop = self._loop
-
-        def changed(_: Any) -> None:
-            if watch is not None:
-                with contextlib.suppress(RuntimeError):  # the loop is closed
-                    loop.call_soon_threadsafe(watch)
-
-        watcher = None if watch is None else changed
+        watcher = None if watch is None else lambda _: self._soon(watch)
         try:
             return list(await self._repeat(lambda: self._client.get_children_async(path, watcher)))
         except exceptions.NoNodeError:
@@ -299,8 +286,7 @@ class Connection:
 
     def _node_changed(self, event: Any) -> None:
         """Handle a watch. Runs in kazoo's thread."""
-        with contextlib.suppress(RuntimeError):  # the loop is closed
-            self._loop.call_soon_threadsafe(self._announce, event.path)
+        self._soon(self._announce, event.path)
 
     def _announce(self, path: str) -> None:
         if change := self._changes.pop(path, None):
@@ -337,17 +323,7 @@ class Connection:
         def send() -> Any:
             nonlocal attempts
             attempts += 1
-            transaction = self._client.transaction()
-            for kind, path, version, data in writes:
-                if kind == "create":
-                    transaction.create(path, data)
-                elif kind == "set":
-                    transaction.set_data(path, data, version)
-                elif kind == "delete":
-                    transaction.delete(path, version)
-                else:
-                    transaction.check(path, version)
-            return transaction.commit_async()
+            return self._send(writes)
 
         for result in await self._repeat(send):
             if isinstance(result, _CONFLICTS):
@@ -365,19 +341,22 @@ class Connection:
         BROKEN errors: then it may have been done, or not.
         """
         await self._wait_connected()
+        writes = [Write(kind, path, 0 if kind == "check" else -1, data) for kind, path, data in operations]
+        try:
+            return list(await self._result(self._send(writes)))
+        except BROKEN:
+            await self._settle()
+            raise
+
+    def _send(self, writes: Sequence[Write]) -> Any:
         transaction = self._client.transaction()
-        for kind, path, data in operations:
+        for kind, path, version, data in writes:
             if kind == "create":
                 transaction.create(path, data)
             elif kind == "set":
-                transaction.set_data(path, data)
+                transaction.set_data(path, data, version)
             elif kind == "delete":
-                transaction.delete(path)
+                transaction.delete(path, version)
             else:
-                transaction.check(path, 0)
-        try:
-            return list(await self._result(transaction.commit_async()))
-        except BROKEN:
-            self._connected.clear()
-            await self._settle()
-            raise
+                transaction.check(path, version)
+        return transaction.commit_async()
