@@ -17,7 +17,7 @@ _LATE = (
     *("utopia-firewall", "utopia-links", "utopia-wireguard"),
 )
 _ROLLBACK = "utopia-firewall-rollback.timer"
-TABLES = ("inet utopia", "inet utopia-links", "ip utopia-wireguard", "ip utopia-registry")
+TABLES = ("inet utopia", "inet utopia-fence", "inet utopia-links", "ip utopia-wireguard", "ip utopia-registry")
 _TUNNEL = "/usr/lib/utopia/wireguard/control.py"
 _PACKAGED = "/lib/systemd/system"
 _SYSLOG = "rsyslog.service"
