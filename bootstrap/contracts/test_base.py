@@ -34,6 +34,7 @@ SERVICE_USERS = {
     "mesos",
     "marathon",
     "utopia-scheduler",
+    "utopia-failover",
     "haproxy-admin",
     "log-shipper",
     "_fluentd",

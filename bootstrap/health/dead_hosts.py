@@ -25,9 +25,13 @@ _WITHOUT = {
     "registry": "the registry",
     "ingress": "the edge",
     "elasticsearch": "the log index",
+    "failover-store": "the failover of databases",
 }
 # These alerts count members. The rules hold them back for a silent host, but the kernel of a frozen one still answers.
-_COUNTING = ("ZooKeeperMemberMissing", "MesosRegistryNotWhole", "AgentGone", "AgentsUnreachable", "ElasticsearchYellow")
+_COUNTING = (
+    *("ZooKeeperMemberMissing", "FailoverStoreMemberMissing", "MesosRegistryNotWhole"),
+    *("AgentGone", "AgentsUnreachable", "ElasticsearchYellow"),
+)
 
 
 def find(view: View, found: Iterable[Health], without_ssh: Collection[str]) -> set[str]:

@@ -24,7 +24,7 @@ give utopia-failover its {{ name }}:
 
 give utopia-failover the login of the platform:
   file.managed:
-    - name: /etc/utopia-failover/login
+    - name: /etc/utopia-failover/api-login
     - source: salt://utopia-services/files/login
     - template: jinja
     - context: {user: operator, secret: failover-operator, both: true}

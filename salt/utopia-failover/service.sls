@@ -10,7 +10,7 @@ mark utopia-failover for a restart when it runs with old files:
     - files:
       - /etc/systemd/system/utopia-failover.service
       - /etc/utopia-failover/config.json
-      - /etc/utopia-failover/login
+      - /etc/utopia-failover/api-login
       - /etc/utopia-failover/node.crt
       - /etc/utopia/ca.crt
       - /opt/utopia/services/part-utopia-failover

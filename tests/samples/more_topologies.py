@@ -60,6 +60,7 @@ def one_host(folder: Path, **changes: Any) -> str:
     """Write production with all its roles on admin-1: environment `one`. `changes`: other keys of the file."""
     document = _production()
     roles = dict.fromkeys(role for node in document["nodes"].values() for role in node["roles"])
+    del roles["failover-store"]  # a standby needs a second host
     nodes = {"admin-1": {"address": "172.30.10.21", "roles": list(roles), "zookeeper_id": 1}}
     settings = {"artifact-server": {"salt_api_port": 8001}, **changes.pop("settings", {})}
     return _write(

@@ -20,6 +20,7 @@ BOTH = [
     ("control-1", "/etc/utopia-scheduler/zookeeper-login", "zookeeper-marathon"),
     ("control-1", "/etc/utopia-console/zookeeper-login", "zookeeper-console"),
     ("control-1", "/etc/mesos/master-credentials.json", "mesos-agent"),
+    ("control-1", "/etc/utopia-failover/api-login", "failover-operator"),
     ("admin-1", "/etc/utopia-registry/pull-login", "registry-pull"),
     ("admin-1", "/etc/utopia-registry/zookeeper-login", "zookeeper-console"),
     ("agent-1", "/etc/utopia-exporter/scrape-login", "monitoring-scrape"),

@@ -146,6 +146,7 @@ REREAD |= {"/etc/systemd/system/haproxy.service.d/edge-address.conf"}  # only a 
 REREAD |= {"/etc/utopia-scheduler/mesos-secret"}  # for each request
 REREAD |= {"/usr/lib/utopia/take-executor-key", "/usr/lib/utopia/repair-agent-state"}  # only a start runs them
 REREAD |= {"/usr/lib/utopia/zookeeper-drop-empty-log"}  # only a start runs it
+REREAD |= {"/usr/lib/utopia/failover-forget"}  # only an operator runs it
 REREAD |= {"/usr/lib/utopia/docker-layers", "/etc/systemd/system/docker.service.d/utopia-layers.conf"}  # the same
 REREAD |= {"/usr/lib/utopia/docker-ports", "/etc/systemd/system/docker.service.d/utopia-ports.conf"}  # the same
 REREAD |= {"/etc/utopia-backup/agents.json"}  # for each backup

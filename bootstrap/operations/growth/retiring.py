@@ -42,7 +42,8 @@ def stop(context: Context, name: str, roles: Collection[str]) -> None:
     units = [file.name for kind in _KINDS for folder in folders for file in sorted(folder.glob(f"*[!@].{kind}"))]
     units += cluster.roles[ADMIN_ROLE].units if ADMIN_ROLE in lost else ()
     units += [f"{unit}.service" for role in cluster.own_roles if role.name in lost for unit in role.restart]
-    script = services.leaving(cluster, replace(node, roles=lost)) + _DISABLE.format(units=shlex.join(units))
+    script = services.leaving(cluster, replace(node, roles=lost), for_good=True)
+    script += _DISABLE.format(units=shlex.join(units))
     script += wiping.stop_tasks("remove these containers with `docker rm -v`") if AGENT in lost else ""
     _run(context, name, script, f"cannot stop {', '.join(roles)}")
 

@@ -243,7 +243,8 @@ def test_a_dead_control_node_is_replaced(load: Load, context: Context) -> None:
     other = next(name for name in names(load.cluster, "zookeeper") if name != dead)
     on_node(dead, "touch /root/old")
     kill(dead)
-    roles = [role for role in ("zookeeper", "mesos-master", "marathon", "elasticsearch") if names(load.cluster, role)]
+    elected = ("zookeeper", "mesos-master", "marathon", "elasticsearch", "failover-store")
+    roles = [role for role in elected if names(load.cluster, role)]
     wait_for("new leaders", lambda: all(any(members.serving(context, role).values()) for role in roles), within=180)
     assert masters.agents(context, seconds=180)  # an elected master restarts if it cannot read the registry
     assert f"repair {dead} first" in node("reboot", other, status=ExitStatus.REFUSED).out

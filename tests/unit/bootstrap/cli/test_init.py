@@ -69,6 +69,7 @@ def test_every_host_gets_the_roles_of_all_its_groups(seed):
         assert {str(node.address) for node in cluster.with_role(role)} == set(members)
     for role in ("alerts", "registry"):
         assert len(cluster.with_role(role)) == min(2, len(groups["control"]))
+    assert cluster.with_role("failover-store") == (cluster.with_role("zookeeper") if groups["control"][1:] else ())
 
 
 @pytest.mark.parametrize("user", ["no", "010", "a: b", "x # y", "CORP\\jörg", "[a], 'b'"])

@@ -74,17 +74,20 @@ def test_the_command_tells_addresses(capsys: pytest.CaptureFixture[str]) -> None
 
 def test_applications_are_all_that_containers_reach() -> None:
     made = firewall.pillar(config.load("local"))
-    assert made["applications"] == {"tcp": ["80", "443", "31000-31999", "10000-20000", "844"], "udp": ["31000-31999"]}
+    tcp = ["80", "443", "2379", "31000-31999", "10000-20000", "844"]
+    assert made["applications"] == {"tcp": tcp, "udp": ["31000-31999"]}
+    assert "2379" not in firewall.pillar(config.load("small"))["applications"]["tcp"]
     closed = firewall.closed_to_containers(config.load("local"))
     assert {"172.30.10.10:22", "172.30.10.11:5050", "172.30.10.21:5051", "172.30.10.31:8000"} <= set(closed)
+    assert {"172.30.10.11:2181", "172.30.10.11:2380"} <= set(closed)
 
 
 def test_what_the_settings_open_is_not_expected_to_be_closed() -> None:
     cluster = config.load("local")
     control = next(node for node in cluster.nodes if node.name == "control-1")
-    assert firewall.closed_to_operators(cluster, control) == (2888, 3888, 9300)
+    assert firewall.closed_to_operators(cluster, control) == (2380, 2888, 3888, 9300)
     opened = replace(cluster, settings={"firewall": {"open": [{"ports": "3000-4000"}, {"ports": 5050}]}})
-    assert firewall.closed_to_operators(opened, control) == (2888, 9300)
+    assert firewall.closed_to_operators(opened, control) == (2380, 2888, 9300)
     assert "172.30.10.11:5050" not in firewall.closed_to_containers(opened)
 
 
