@@ -62,6 +62,7 @@ class Settings:
     mesos: Endpoints | None = None
     index: Endpoints | None = None
     metrics: Endpoints | None = None  # Prometheus
+    failover_store: Endpoints | None = None  # where databases with a standby elect their primary
     zookeeper_ca_file: str | None = None  # for TLS
     index_pattern: str = "applogs-*"
     production: bool = False
