@@ -20,7 +20,7 @@ from real_servers import backup_servers
 from real_servers.small_zookeeper import ZooKeeper
 from samples import archived_database
 
-from services.backup import admin_files, handover, lease, parts, status, store, take
+from services.backup import admin_files, handover, lease, parts, restic_locks, status, store, take
 from services.backup.parts.zookeeper import session
 from services.console.data import backups
 from services.console.settings import Endpoints
@@ -52,6 +52,9 @@ class Service(Site):
 
     def metrics(self):
         return dict(line.split() for line in self.get("/metrics")[1].splitlines() if not line.startswith("#"))
+
+    def may_unlock(self):
+        return restic_locks._peer(self.settings)[1] == lease.term(self.settings) != ""
 
     def writes(self):
         return bool(lease.term(self.settings))
@@ -182,10 +185,12 @@ def test_backups_and_the_archive_outlast_a_dead_and_a_frozen_writer(pair):
     first.process.kill()
     until_it_writes(second, first, "a kill")
     archive()
+    assert not second.may_unlock()
     assert oldest in back_up(second)["removed"]
 
     first.serve(pair.stack)
     until_it_writes(first, second, "the return")
+    eventually(first.may_unlock, SECONDS, "the second does not rest")
     archive()
     back_up(first)  # what the second has removed is no damage
 
