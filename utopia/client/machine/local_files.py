@@ -46,7 +46,7 @@ def of(context: Path) -> Found:
         if is_database and index is None:
             index = _git_index(context)
         is_local = is_database and (base == "db.sqlite3" or os.fsencode(name) + b"\0" not in (index or b""))
-        if is_local or is_key(context / name):
+        if is_local or ((_IS_KEY.fullmatch(base) or _MAY_BE_KEY.fullmatch(base)) and is_key(context / name)):
             found.private.append(name)
         elif _is_secret(context, name):
             found.secret.append(name)
@@ -67,8 +67,8 @@ def secret_lines(context: Path, name: str) -> set[str]:
 
 
 def _is_secret(context: Path, name: str) -> bool:
-    file = context / name
-    is_plain_key = _MAY_START_AS_KEY.fullmatch(file.name) and _PRIVATE.match(_ascii(_start(file, 128)))
+    may_be_key = _MAY_START_AS_KEY.fullmatch(name.rpartition("/")[2])
+    is_plain_key = may_be_key and _PRIVATE.match(_ascii(_start(context / name, 128)))
     return bool(is_plain_key or _IS_STORE.fullmatch(name) or secret_lines(context, name))
 
 

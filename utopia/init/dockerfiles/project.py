@@ -7,6 +7,7 @@ import json
 import os
 import re
 import shlex
+import stat
 import tomllib
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -81,7 +82,7 @@ class Building:
 class Project:
     """`command`: that of the Procfile or of `--command`. `registry`: that of the platform, if there is one.
 
-    `dockerfile`: its path from the folder.
+    `dockerfile`: its path from the folder. `below` lists each folder once, so it misses files that come later.
     """
 
     folder: Path
@@ -89,6 +90,7 @@ class Project:
     registry: str = ""
     building: Building = field(default_factory=Building, compare=False)
     dockerfile: str = "Dockerfile"
+    _listed: dict[Path, tuple[list[str], list[str]]] = field(default_factory=dict, compare=False, repr=False)
 
     @property
     def program(self) -> str:
@@ -108,10 +110,10 @@ class Project:
         for _ in range(depth + 1):
             inner = []
             for start in level:
-                _, folders, files = next(os.walk(self.folder / start), ("", [], []))
-                names = (
-                    Project(self.folder / start).having(pattern) if "/" in pattern else fnmatch.filter(files, pattern)
-                )
+                if (path := self.folder / start) not in self._listed:
+                    self._listed[path] = next(os.walk(path), ("", [], []))[1:]
+                folders, files = self._listed[path]
+                names = Project(path).having(pattern) if "/" in pattern else fnmatch.filter(files, pattern)
                 found += [start + name for name in sorted(names)]
                 inner += [f"{start}{name}/" for name in sorted(folders) if name[0] != "." and name not in _NOT_ITS_OWN]
             level = inner
@@ -119,10 +121,8 @@ class Project:
 
     def text(self, *names: str) -> str:
         """Return the text of those files that exist, to search in it. A huge file is cut."""
-        files = (self.folder / name for name in names if (self.folder / name).is_file())
-        return "\n".join(
-            reading_files.decode(reading_files.start(file, reading_files.MOST_BYTES), "replace") for file in files
-        )
+        paths = (os.path.join(self.folder, name) for name in names)  # noqa: PTH118 - faster
+        return "\n".join(reading_files.decode(each, "replace") for each in map(_start, paths) if each is not None)
 
     def json(self, name: str) -> Document:
         """Return a JSON file, which is empty if it is missing. Raise UnclearError."""
@@ -138,6 +138,18 @@ class Project:
             return Document(name, parse(reading_files.text(file)) if file.is_file() else {})
         except (OSError, ValueError, RecursionError) as error:
             raise UnclearError(f"cannot read {name}: {error}", f"fix {name}") from error
+
+
+def _start(path: str) -> bytes | None:
+    """Return the start of a file, or None for anything else. Thousands are read, so this avoids paths and buffers."""
+    try:
+        found = os.stat(path)  # noqa: PTH116
+    except (OSError, ValueError):
+        return None
+    if not stat.S_ISREG(found.st_mode):
+        return None
+    with open(path, "rb", buffering=0) as file:  # noqa: PTH123
+        return file.read(min(found.st_size, reading_files.MOST_BYTES))
 
 
 def is_plain(path: str) -> bool:

@@ -16,7 +16,7 @@ def of(project: Project, dockerfile: str) -> Building:
     """Return the needs of the build. `dockerfile`: a first draft, with each instruction on one line."""
     if not (code := needs.code_of(project, dockerfile)) or code.language == "Go":
         return Building()
-    needed = needs.of(project, dockerfile, {})
+    needed = needs.of(project, dockerfile, {}, code=code.twin())
     # A build loads the settings, but has neither secrets nor databases. "1" also passes as a number or a switch.
     values = {each.name: "1" for each in code.reads if each.is_required and re.search("settings", each.file)}
     values |= dict.fromkeys(needed.variables, "1")

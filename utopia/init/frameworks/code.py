@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import posixpath
 import re
+from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from functools import cached_property
-from itertools import compress, count, product
+from itertools import accumulate, compress, count, product
 from typing import NamedTuple
 
 from utopia.init.dockerfiles import python_managers
 from utopia.init.dockerfiles.project import Document, Project, UnclearError
-from utopia.init.frameworks import image, reads, sources
+from utopia.init.frameworks import image, reads, signs, sources
 from utopia.init.frameworks.reads import Read
 
 _SUFFIXES = {
@@ -59,6 +60,7 @@ class Code:
         self.image = image.of(dockerfile)
         self.last_stage = re.split(r"(?im)^FROM ", dockerfile)[-1]
         self._first: dict[tuple[str, str], Line | None] = {}
+        self._rows: dict[str, list[str]] = {}
         self._values: dict[str, dict[str, list[str]]] = {}
 
     @property
@@ -71,10 +73,17 @@ class Code:
         """Return the source files that a limit has cut or left out."""
         return self._sources.unread
 
-    @cached_property
-    def rows(self) -> dict[str, list[str]]:
-        """Return the lines of each source file."""
-        return {name: text.split("\n") for name, text in self.files.items()}
+    def twin(self) -> Code:
+        """Return the same code without reading its files again. It can forget other reads."""
+        made = Code(self.project, self.language, self.dockerfile)
+        vars(made).update(_sources=self._sources, _lowered=self._lowered)
+        return made
+
+    def rows(self, file: str) -> list[str]:
+        """Return the lines of a source file."""
+        if file not in self._rows:
+            self._rows[file] = self.files[file].split("\n")
+        return self._rows[file]
 
     @cached_property
     def _sources(self) -> sources.Sources:
@@ -152,7 +161,7 @@ class Code:
     @cached_property
     def reads(self) -> list[reads.Read]:
         """Return each place that reads a variable."""
-        return [each for name, text in self.files.items() for each in reads.of(name, text)]
+        return [each for name in self._having(reads.SIGNS) for each in reads.of(name, self.files[name])]
 
     @cached_property
     def examples(self) -> dict[str, str]:
@@ -206,17 +215,32 @@ class Code:
         limit = r'(\[[\w,]*\])?("\nversion| *(==|~=|[<>=0-9., ]*<))'
         return bool(re.search(rf'(?im)(^[ \t"]*|name = "){name}{limit}', self.listed))
 
-    def lines(self, pattern: str, file: str = "", *, signs: tuple[str, ...] = ()) -> Iterator[Line]:
-        """Yield the lines that match, of one file or of all. `signs`: each match has one of them, which saves time."""
+    def lines(self, pattern: str, file: str = "") -> Iterator[Line]:
+        """Yield the lines that match, of one file or of all."""
         # A search of the whole text could run from each line to the end of the file.
         search = re.compile(pattern).search
-        for name in [file] if file else self.rows:
-            if signs and not any(each in self.files[name] for each in signs):
-                continue
-            rows = self.rows[name]
+        for name in [file] if file else self._having(signs.of(pattern)):
+            rows = self.rows(name)
             for at in compress(count(), map(search, rows)):
                 if found := search(rows[at]):
                     yield Line(name, at + 1, rows[at], found)
+
+    def _having(self, texts: tuple[str, ...]) -> list[str]:
+        """Return the files that may have one of these texts in any case. Without texts, return all."""
+        names, (whole, ends) = list(self.files), self._lowered
+        places = set() if texts else set(range(len(names)))
+        for text in texts:
+            at = whole.find(text)
+            while at >= 0:
+                places.add(place := bisect_right(ends, at))
+                at = whole.find(text, ends[place])
+        return [names[place] for place in sorted(places)]
+
+    @cached_property
+    def _lowered(self) -> tuple[str, list[int]]:
+        """Return all files as one text in lower case, and where each one ends."""
+        texts = [signs.lowered(text) for text in self.files.values()]
+        return "".join(texts), list(accumulate(map(len, texts)))
 
     def first(self, pattern: str, file: str = "") -> Line | None:
         """Return the first line that matches. Asking again costs nothing."""

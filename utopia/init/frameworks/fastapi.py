@@ -19,7 +19,7 @@ def add(code: Code, proposal: Proposal) -> None:
 
 def _allow_hosts(code: Code, proposal: Proposal, line: Line) -> None:
     """Allow every host name, if the middleware gets a list from the settings of pydantic."""
-    call = " ".join(code.rows[line.file][line.number - 1 : line.number + 2])
+    call = " ".join(code.rows(line.file)[line.number - 1 : line.number + 2])
     field = search(r"allowed_hosts *= *[\w.()]+\.(\w+) *[,)]", call)
     places = {(each.file, each.number) for each in code.lines(rf"^[ \t]+{field} *: *[lL]ist\b")}
     name = next((each.name for each in code.reads if (each.file, each.line) in places), "")

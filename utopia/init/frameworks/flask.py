@@ -51,6 +51,8 @@ def _create_tables(code: Code, proposal: Proposal, created: Line) -> None:
     """A server such as Gunicorn never runs what is below `if __name__ == "__main__"`."""
     for file, text in code.files.items():
         before, _, main = text.partition("\nif __name__")
+        if ".create_all()" not in main:
+            continue
         module = code.image.relative(file).removesuffix(".py").replace("/", ".")
         if "corn" in code.start and "create_all(" not in before and module.replace(".", "_").isidentifier():
             database, app = search(r"^[ \t]*(\w+)\.create_all\(\)", main), search(r"(\w+)\.(?:run|app_context)\(", main)

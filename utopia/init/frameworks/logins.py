@@ -40,7 +40,7 @@ def add(code: Code, proposal: Proposal) -> None:
 
 def _later_default(code: Code, read: Read) -> str:
     """Return the text that a condition in the next lines uses for an empty variable."""
-    text = "\n".join(code.rows[read.file][read.line - 1 : read.line + 5])
+    text = "\n".join(code.rows(read.file)[read.line - 1 : read.line + 5])
     if not (assigned := re.match(r"\s*(?:(?:if|let|var|const) )?([\w.]+)(?:, \w+)? *:?=", text)):
         return ""
     name = re.escape(assigned[1])

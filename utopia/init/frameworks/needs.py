@@ -71,12 +71,13 @@ def of(
     only_web: bool = False,
     passed: Collection[str] = (),
     bamboo: bool = False,
+    code: Code | None = None,
 ) -> Needs:
     """Return the needs. `dockerfile` has each instruction on one line, and `given` has settings of utopia.yaml.
 
-    `Proposal` describes the other arguments.
+    `code`: that of `code_of`, if it is read already. `Proposal` describes the other arguments.
     """
-    code = code_of(project, dockerfile) or Code(project, "", dockerfile)
+    code = code or code_of(project, dockerfile) or Code(project, "", dockerfile)
     proposal = Proposal(given, code.image.variables, original=original, only_web=only_web, passed=passed, bamboo=bamboo)
     if not only_web:  # the commands of a Compose file are meant for the entry point
         entry_point.add(code, proposal)

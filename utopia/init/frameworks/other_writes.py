@@ -21,7 +21,6 @@ _WRITES = (  # one group has the path
     rf"|\b(?:os\.(?:[rR]ename|replace)|fs\.(?:rename|renameSync))\({_ARGUMENT},({_ARGUMENT})"
     rf"|^(.*)\.(?:write_(?:text|bytes)\(|open\({_MODE})"
 )
-_SIGNS = ("File", "rite", "os.Create", "open(", "ename", "os.replace", "to_csv")
 _PASSING = re.compile(r"(?i)(?<![a-z])(logs?|te?mp(file|dir)?|cache|pid|swagger|openapi|devnull)(?![a-z])|/dev/")
 _STEPS, _MOST_LINES, _MOST_VALUES = 3, 200, 5
 _Assigned = dict[tuple[str, str], list[Line]]  # by file and name; the file "" stands for all
@@ -29,7 +28,7 @@ _Assigned = dict[tuple[str, str], list[Line]]  # by file and name; the file "" s
 
 def add(code: Code, proposal: Proposal) -> None:
     """Warn once. Call it after all steps that add to `data`."""
-    if not (writes := list(islice(code.lines(_WRITES, signs=_SIGNS), _MOST_LINES))):
+    if not (writes := list(islice(code.lines(_WRITES), _MOST_LINES))):
         return
     found, assigned = proposal.result(), _assigned(code)
     said = " ".join([*found.notes, *re.findall(r"ln -s .*", code.dockerfile), *(each.why for each in found.changes)])

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 # Each form below has one of these words. Most files have none, and a word is found much faster than a pattern.
 _SIGNS = ("env", "Env", "ENV", "config", "viper", "mapstructure", "BaseSettings", "Joi", "joi", "zod", "z.")
+SIGNS = tuple(dict.fromkeys(map(str.lower, _SIGNS)))
 _NAME = r"(?P<name>[A-Z][A-Z0-9_]*)"
 _QUOTED = rf"""["']{_NAME}["']"""
 _CALL = re.compile(

@@ -277,7 +277,7 @@ def _from_keys(code: Code) -> dict[str, str]:
     """Return the variables in the options of a connection. The key says more than a name such as USER."""
     keys = _PARTS | {"name": "database|db|dbname"}
     for anchor in code.lines(rf"(?i)\b(?:{keys['name']}){_LOOKUP}"):
-        lines = code.rows[anchor.file][max(anchor.number - 1 - _WINDOW, 0) : anchor.number + _WINDOW]
+        lines = code.rows(anchor.file)[max(anchor.number - 1 - _WINDOW, 0) : anchor.number + _WINDOW]
         found = {
             name: part
             for part, key in keys.items()
@@ -300,7 +300,7 @@ def _from_literals(code: Code, proposal: Proposal, variables: dict[str, str]) ->
     found = dict(variables)
     for anchor in code.lines(r"""(?i)\b((mysql|db|pg)_)?host["'\]]*\s*[:=](?!=)(?!\s*["']0\.0\.0\.0)"""):
         start = max(anchor.number - 1 - _WINDOW, 0)
-        window = code.rows[anchor.file][start : anchor.number + _WINDOW]
+        window = code.rows(anchor.file)[start : anchor.number + _WINDOW]
         named = r"""(?i)(\b|_)(database|db|dbname|db_name)["'\]]*\s*[:=]\s*(["']|process|os)"""
         if code.language == "Go" or not re.search(f"{named}|{_BY_POSITION}", "\n".join(window)):
             continue

@@ -9,7 +9,7 @@ from utopia.init.dockerfiles.project import Project, search
 
 SETTINGS_MODULE = r"""DJANGO_SETTINGS_MODULE["'\]]*\s*[,=]\s*["']([\w.]+)"""
 MOST_CHARACTERS, MOST_OF_A_FILE, _LONGEST_LINE = 20_000_000, 200_000, 1000
-_COMMENT = ("#", "//", "/*", "* ")
+_BLANK = re.compile(rf"\n(?:[ \t]*+(?:#|//|/\*|\* )|.{{{_LONGEST_LINE + 1}}}).*")
 _CENTRAL = re.compile(r"settings|config|(^|/)(manage|[aw]sgi|urls|main|app|server|db|database|env|schema)\.\w+$")
 
 
@@ -46,7 +46,5 @@ def read(project: Project, names: list[str], start: str) -> Sources:
 
 def plain(text: str) -> str:
     """Return the start of a text. Comments and generated lines are blank."""
-    lines = text[:MOST_OF_A_FILE].replace("\r\n", "\n").replace("\r", "\n").split("\n")
-    return "\n".join(
-        ["" if len(line) > _LONGEST_LINE or line.lstrip(" \t").startswith(_COMMENT) else line for line in lines]
-    )
+    lines = "\n" + text[:MOST_OF_A_FILE].replace("\r\n", "\n").replace("\r", "\n")
+    return _BLANK.sub("\n", lines)[1:]

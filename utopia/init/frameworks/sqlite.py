@@ -137,7 +137,7 @@ def _replacing(code: Code, line: Line, span: tuple[int, int]) -> str:
     holder = re.search(r"(\w+) *:?= *$", line.text[: span[0]])
     if not holder or not re.fullmatch(r"""["'][\w./-]+["'];?\s*""", line.text[span[0] :]):
         return ""
-    texts = code.rows[line.file]
+    texts = code.rows(line.file)
     for each in code.reads:
         if each.file == line.file and servers.in_production([each.name]) and each.name.endswith(("_DB", "_DATABASE")):
             near = "\n".join(texts[each.line - 1 : each.line + 1])
