@@ -31,6 +31,7 @@ _SERVICES = {
     "index": _Used("elasticsearch", "http", "elasticsearch-reader", "reader", "https"),
     "metrics": _Used("alerts", "prometheus", "prometheus-operator", scheme="https"),
     "images": _Used("registry", "https", "registry-pull", "agent", "https"),
+    "failover_store": _Used("failover-store", "gate", "failover-operator", scheme="https"),
     "backup": _Used("backup", "https", "", scheme="https"),  # the console shows its certificate
 }
 

@@ -31,3 +31,7 @@
   lines: |
     …: json.rules[].from was ["console", "operator"], is ["console", "alerts", "operator"]
     several hosts, …nodes.control-1.roles was […], is […"alerts", "registry"]
+
+- changelog: "| the role `failover-store` |"
+  lines: |
+    several hosts, …roles was […], is […"console", "failover-store"]

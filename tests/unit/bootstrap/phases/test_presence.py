@@ -54,7 +54,7 @@ def test_a_node_is_dead_unless_sshd_greets(made):
 )
 def test_obstacles(made, dead, left_out, masters, recorded, expected):
     index = [node.name for node in made.cluster.with_role("elasticsearch")]
-    served = {"zookeeper": CONTROL, "mesos-master": masters, "elasticsearch": index}
+    served = {"zookeeper": CONTROL, "mesos-master": masters, "elasticsearch": index, "failover-store": CONTROL}
     assert next(presence.obstacles(made.cluster, {*dead, *left_out}, dead, served, recorded), "") == expected
 
 
