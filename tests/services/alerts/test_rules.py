@@ -101,13 +101,13 @@ CASES: dict[str, tuple[Series, Series]] = {
         {f'zookeeper_server_state{{node="{n}",state="follower"}}': "1x120" for n in "ab"},
         {f'zookeeper_server_state{{node="{n}",state="follower"}}': "1x120" for n in "abc"},
     ),
-    "FailoverStoreNoLeader": ({"etcd_server_has_leader": "0x120"}, {"etcd_server_has_leader": "1x120"}),
-    "FailoverStoreMemberMissing": tuple(
-        {f'etcd_server_has_leader{{node="{n}"}}': "1x120" for n in names} for names in ("ab", "abc")
-    ),
     "ZooKeeperDataLarge": (
         {"zookeeper_approximate_data_size": "300000000x120"},
         {"zookeeper_approximate_data_size": "30000x120"},
+    ),
+    "FailoverStoreNoLeader": ({"etcd_server_has_leader": "0x120"}, {"etcd_server_has_leader": "1x120"}),
+    "FailoverStoreMemberMissing": tuple(
+        {f'etcd_server_has_leader{{node="{n}"}}': "1x120" for n in names} for names in ("ab", "abc")
     ),
     "MesosNoLeader": (
         {f'mesos_master_elected{{node="{n}"}}': "0x120" for n in "abc"},

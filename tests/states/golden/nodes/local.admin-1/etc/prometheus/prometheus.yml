@@ -80,3 +80,12 @@ scrape_configs:
     - {targets: ["172.30.10.11:9105"], labels: {node: control-1}}
     - {targets: ["172.30.10.12:9105"], labels: {node: control-2}}
     - {targets: ["172.30.10.13:9105"], labels: {node: control-3}}
+  - job_name: failover
+    scheme: https
+    metrics_path: /failover
+    basic_auth: {username: prometheus, password_file: /etc/prometheus/scrape-password}
+    tls_config: {ca_file: /etc/utopia/ca.crt}
+    static_configs:
+    - {targets: ["172.30.10.11:9105"], labels: {node: control-1}}
+    - {targets: ["172.30.10.12:9105"], labels: {node: control-2}}
+    - {targets: ["172.30.10.13:9105"], labels: {node: control-3}}

@@ -6,13 +6,13 @@ groups:
     for: 15s
     labels: {severity: critical}
     annotations:
-      summary: "{{ $labels.node }} is dead or cut off{{ with $labels.stopped }}. No other host has its roles {{ . }}{{ end }}{{ range printf `max by (app, kind) ((utopia_app_data{host=%[1]q} or (last_over_time(utopia_app_data{host=%[1]q}[10m]) unless on () utopia_runs_active_gauge)))` $labels.node | query | sortByLabel \"app\" }}. The {{ .Labels.kind }} {{ .Labels.app }} is down with its data{{ end }}"
+      summary: "{{ $labels.node }} is dead, hangs or is cut off{{ with $labels.stopped }}. No other host has its roles {{ . }}{{ end }}{{ range printf `max by (app, kind) ((utopia_app_data{host=%[1]q} or (last_over_time(utopia_app_data{host=%[1]q}[10m]) unless on () utopia_runs_active_gauge)))` $labels.node | query | sortByLabel \"app\" }}. The {{ .Labels.kind }} {{ .Labels.app }} is down with its data{{ end }}"
       runbook: "bootstrap status --env local; start the machine again. If it is lost; bootstrap node replace --env local {{ $labels.node }} --address NEW_ADDRESS"
       routine: an operation can cause this
     expr: >-
-      ((max by (node, stopped) (label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "node", "$1", "host", "(.+)")) and on (node) up{job="utopia"} == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_active[10m]) == 1
+      ((max by (node, stopped) (label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "node", "$1", "host", "(.+)")) and on (node) up{job="utopia"} == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () (utopia_operation_active or last_over_time(utopia_operation_active[45s])) == 1
       or ((max by (node, stopped) (label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "node", "$1", "host", "(.+)")) and on (node) up{job="utopia"} == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NodeDown",alertstate="firing"}
-      or count_over_time((0 * ((max by (node, stopped) (label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "node", "$1", "host", "(.+)")) and on (node) up{job="utopia"} == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_active[10m]) == 1)[30m:1m]) >= 30)
+      or count_over_time((0 * ((max by (node, stopped) (label_replace((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1)), "node", "$1", "host", "(.+)")) and on (node) up{job="utopia"} == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () (utopia_operation_active or last_over_time(utopia_operation_active[45s])) == 1)[30m:1m]) >= 30)
   - alert: NodesUnreachable
     for: 15s
     labels: {severity: critical}
@@ -21,9 +21,9 @@ groups:
       runbook: "either it is cut off, or most hosts are dead: bootstrap status --env local. Repair the network or start the machines, and replace none yet"
       routine: an operation can cause this
     expr: >-
-      (count by (node) ((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_active[10m]) == 1
+      (count by (node) ((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () (utopia_operation_active or last_over_time(utopia_operation_active[45s])) == 1
       or (count by (node) ((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="NodesUnreachable",alertstate="firing"}
-      or count_over_time((0 * (count by (node) ((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_active[10m]) == 1)[30m:1m]) >= 30)
+      or count_over_time((0 * (count by (node) ((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () (utopia_operation_active or last_over_time(utopia_operation_active[45s])) == 1)[30m:1m]) >= 30)
   - alert: NoMetrics
     for: 10s
     labels: {severity: critical}
@@ -250,6 +250,28 @@ groups:
       runbook: "a znode can have 1 MB: lower zk_max_versions, or split large groups"
     expr: >-
       zookeeper_approximate_data_size > 200e6
+  - alert: FailoverStoreNoLeader
+    for: 10s
+    labels: {severity: critical}
+    annotations:
+      summary: "the failover store has no majority, so no database can fail over"
+      runbook: "bootstrap status --env local names the missing members, and the way to an empty store"
+      routine: an operation can cause this
+    expr: >-
+      (((max(etcd_server_has_leader) or vector(0)) == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(failover-store)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(failover-store)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (((max(etcd_server_has_leader) or vector(0)) == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(failover-store)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(failover-store)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="FailoverStoreNoLeader",alertstate="firing"}
+      or count_over_time((0 * (((max(etcd_server_has_leader) or vector(0)) == 0) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5) unless on () (utopia_host_silent{node="admin-1",stopped=~"(.* )?(failover-store)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",stopped=~"(.* )?(failover-store)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
+  - alert: FailoverStoreMemberMissing
+    for: 10s
+    labels: {severity: warning}
+    annotations:
+      summary: "only {{ printf \"%.0f\" $value }} members of the failover store are running"
+      runbook: "bootstrap status --env local names the missing one; after another failure no database may fail over"
+      routine: an operation can cause this
+    expr: >-
+      (((count(etcd_server_has_leader == 1 unless etcd_server_is_learner == 1) or vector(0)) + (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(failover-store)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(failover-store)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0)) < 3) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or (((count(etcd_server_has_leader == 1 unless etcd_server_is_learner == 1) or vector(0)) + (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(failover-store)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(failover-store)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0)) < 3) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="FailoverStoreMemberMissing",alertstate="firing"}
+      or count_over_time((0 * (((count(etcd_server_has_leader == 1 unless etcd_server_is_learner == 1) or vector(0)) + (count((utopia_host_silent{node="admin-1",roles=~"(.* )?(failover-store)(,.*)?"} or (last_over_time(utopia_host_silent{node="admin-1",roles=~"(.* )?(failover-store)(,.*)?"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) or vector(0)) < 3) unless on () (count((utopia_host_silent{node="admin-1"} or (last_over_time(utopia_host_silent{node="admin-1"}[1m]) unless on () utopia_part_up{node="admin-1",part="silent-hosts"} == 1))) > 3.5)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
 - name: mesos
   rules:
   - alert: MesosNoLeader

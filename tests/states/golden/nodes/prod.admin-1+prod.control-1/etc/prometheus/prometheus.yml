@@ -136,3 +136,12 @@ scrape_configs:
     tls_config: {ca_file: /etc/utopia/ca.crt}
     static_configs:
     - {targets: ["10.20.0.10:9105"], labels: {node: admin-1}}
+  - job_name: failover
+    scheme: https
+    metrics_path: /failover
+    basic_auth: {username: prometheus, password_file: /etc/prometheus/scrape-password}
+    tls_config: {ca_file: /etc/utopia/ca.crt}
+    static_configs:
+    - {targets: ["10.20.0.11:9105"], labels: {node: control-1}}
+    - {targets: ["10.20.0.12:9105"], labels: {node: control-2}}
+    - {targets: ["10.20.0.13:9105"], labels: {node: control-3}}
