@@ -1,4 +1,4 @@
-"""Make the pictures of the dashboard in docs/. That of the README comes from pictures_of_local.py.
+"""Make the pictures of the dashboard in docs/. dashboard.png comes from pictures_of_local.py.
 
     .venv/bin/python tests/screenshots/pictures.py [FOLDER]
 

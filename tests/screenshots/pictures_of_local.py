@@ -1,4 +1,4 @@
-"""Take the README's picture of the dashboard on the running cluster `local`. Nothing in it is simulated.
+"""Take the manual's first picture of the dashboard on the running cluster `local`. Nothing in it is simulated.
 
     .venv/bin/python tests/screenshots/pictures_of_local.py [--seconds 75] [FOLDER]
 
