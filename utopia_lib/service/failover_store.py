@@ -106,7 +106,7 @@ class FailoverStore:
         failure = http.RequestError(http.Fault.ADDRESS, "the store has no members")
         for url in tuple(self._urls):
             try:
-                options = {"json": body, "headers": self._headers}
+                options: dict[str, Any] = {"json": body, "headers": self._headers}
                 return (await self._client.request("POST", f"{url}/v3/{method}", check=True, **options)).json()
             except http.RequestError as error:
                 failure = error
