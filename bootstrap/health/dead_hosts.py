@@ -13,6 +13,7 @@ from bootstrap.health.model import DEAD, STOPPED, Health, View
 from bootstrap.health.notices import Notice
 from bootstrap.topology.backup import ROLE as BACKUP_ROLE
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, Cluster, Node
+from utopia_lib.model.databases import pair
 from utopia_lib.model.definition import labels
 from utopia_lib.model.names import data_folder, some
 
@@ -112,6 +113,9 @@ def _of_applications(
         return
     for app in data:
         name, marks = app["id"][1:], app.get("labels") or {}
+        if labels.STANDBY in marks:
+            yield f"The database {pair.first(name)} has lost one of its two members (see utopia database list)"
+            continue
         kind, restore = "application", f"utopia data restore --app {name} --to {target}"
         if labels.DATABASE in marks:
             kind, restore = "database", f"utopia database restore {name} --at latest --to {target}"

@@ -20,6 +20,7 @@ from services.scheduler.secrets.store import Entry
 from utopia_lib.backups.manifest import Missing
 from utopia_lib.backups.nodes import Nodes
 from utopia_lib.messages import secret_keys
+from utopia_lib.model.databases import pair
 from utopia_lib.model.definition import labels, trees
 from utopia_lib.model.image_name import ImageName
 from utopia_lib.model.names import data_folder
@@ -111,7 +112,8 @@ def _entries(document: live.Json) -> dict[str, Entry]:
 
 def _data(app: str, definition: live.Json, records: Mapping[int, live.Json]) -> Iterator[Missing]:
     """Yield the folder of an application that has run with it. A folder that its team has deleted is no gap."""
-    if labels.PREVIEW in (definition.get("labels") or {}):
+    marks = definition.get("labels") or {}
+    if labels.PREVIEW in marks or (labels.STANDBY in marks and pair.is_twin(app)):  # that is saved as its database
         return
     volumes = (definition.get("container") or {}).get("volumes") or ()
     if not any(f"{each.get('host_path')}/".startswith(f"{data_folder(app)}/") for each in volumes):

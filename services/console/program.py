@@ -19,9 +19,11 @@ from services.console.rollout import conductor
 from services.console.server import application
 from services.console.sets import conduct as sets
 from services.console.settings import Settings
+from services.console.standby import keeper
 from services.console.state.store import Store
 from services.console.webhooks import courier
 from utopia_lib.service import daemon, http_server, logins
+from utopia_lib.service.failover_store import FailoverStore
 from utopia_lib.service.peers import Endpoints
 from utopia_lib.service.settings import address, secret
 from utopia_lib.service.zookeeper.connection import Connection
@@ -103,6 +105,7 @@ async def _conduct(console: Console, election: Election) -> None:
             group.create_task(preview_end.run(console))
             group.create_task(loss.run(console))
             group.create_task(sets.run(console))
+            group.create_task(keeper.run(console))
             group.create_task(courier.run(console))
             group.create_task(removals.run(console))
             group.create_task(autoscaling.run(console))
@@ -118,6 +121,11 @@ def _console(settings: Settings, store: Store, closing: contextlib.AsyncExitStac
         closing.push_async_callback(made.close)
         return made
 
+    failover = None
+    if own := settings.failover_store:
+        login = logins.load_first(own.login_file or "", "failover_store.login_file")
+        failover = FailoverStore(own.urls, login, daemon.client_tls(own.ca))
+        closing.push_async_callback(failover.close)
     return Console(
         settings,
         store,
@@ -126,4 +134,5 @@ def _console(settings: Settings, store: Store, closing: contextlib.AsyncExitStac
         service("Mesos", "mesos", settings.mesos) if settings.mesos else None,
         service("The log index", "index", settings.index) if settings.index else None,
         service("Prometheus", "metrics", settings.metrics) if settings.metrics else None,
+        failover,
     )

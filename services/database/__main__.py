@@ -18,6 +18,7 @@ from .folders import Folders, delete, version_of
 from .health import commands as health
 from .health.disk import size
 from .mariadb import MariaDB
+from .pair.server import Server
 from .postgres import Postgres
 from .redis import Redis
 
@@ -29,9 +30,7 @@ def _main(words: list[str]) -> None:
     engine, folders = _engine(), Folders(Path("/data"))
     match words:
         case ["serve"]:
-            health.watched(
-                lambda: serving.serve(engine, folders, os.environ.get("UTOPIA_UPGRADE", "")), engine, folders
-            )
+            _serve(engine, folders, os.environ.get("UTOPIA_UPGRADE", ""))
         case ["disconnect" | "writable" as word]:
             health.repair(engine, word)
         case ["connect", *more]:
@@ -63,11 +62,25 @@ def _main(words: list[str]) -> None:
             raise FailedError(__doc__)
 
 
+def _serve(engine: Engine, folders: Folders, mark: str) -> None:
+    if not isinstance(engine, Server):
+        health.watched(lambda: serving.serve(engine, folders, mark), engine, folders)
+        return
+    # Only members pay for the memory of TLS and HTTP.
+    from .pair.member import Member
+    from .pair.probe import MemberProbe
+    from .pair.store import Access
+
+    access = Access(**json.loads(os.environ["STORE"]), password=os.environ["STORE_PASSWORD"])
+    member = Member(engine, folders, access, os.environ["MEMBER"], os.environ["MEMBERS"].split())
+    health.watched(lambda: member.serve(mark), engine, folders, MemberProbe(engine.password, member))
+
+
 def _engine() -> Engine:
     password = os.environ["PASSWORD"]
     if not re.fullmatch(r"[A-Za-z0-9._~-]+", password):
         raise FailedError("the secret PASSWORD is a part of a URL, so it may have only letters, digits and . _ ~ -")
-    return _ENGINES[os.environ["ENGINE"]](
+    return (Server if "MEMBERS" in os.environ else _ENGINES[os.environ["ENGINE"]])(
         os.environ["VERSION"],
         int(os.environ["MEMORY"]),
         password,

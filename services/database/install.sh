@@ -23,6 +23,12 @@ done
 apt-get update --error-on=any -o Acquire::Languages=none -o Dir::Cache::pkgcache=/tmp/apt.bin
 
 apt() { apt-get --yes --no-install-recommends -o Dir::Cache::pkgcache=/tmp/apt.bin -o Dpkg::Options::=--force-unsafe-io "$@"; }
+# Patroni is pure Python. Its libraries come from the image's own release, so that it replaces no library of the server.
+case " $* " in *" patroni/"*)
+    apt install --target-release "/^$own(-security|-updates)?\$/" \
+        python3-dateutil python3-dnspython python3-etcd python3-psutil python3-psycopg2 python3-urllib3 python3-yaml
+    ;;
+esac
 install -d -o _apt /tmp/packages
 cd /tmp/packages
 for package; do
@@ -31,7 +37,9 @@ done
 libraries=$(for file in *.deb; do dpkg-deb --field "$file" Depends; done | tr , '\n' |
     grep -E '^ ?z?lib' | grep -Ev 'llvm|perl|gdal|sfcgal' | paste -sd,)
 command -v python3 >/dev/null || libraries="$libraries, python3"
-apt satisfy "$libraries, tzdata, zstd"
+# Where only Patroni is of another release, no library may follow it there.
+target=$(printf '%s\n' "$@" | grep -v '^patroni/' | grep -qv "/$own\$" || echo "/^$own(-security|-updates)?\$/")
+apt satisfy ${target:+--target-release "$target"} "$libraries, tzdata, zstd"
 mkdir -p /var/lib/dpkg/status.d
 for file in *.deb; do
     dpkg-deb --extract "$file" files

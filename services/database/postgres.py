@@ -72,10 +72,12 @@ class Postgres(Engine):
             with self.private(folder) as own:
                 self._add_databases(own)
                 self._offer_extensions(own)
+        return [*words, "--listen_addresses=*", *self._live_options()]
+
+    def _live_options(self) -> list[str]:
         # Docker's /dev/shm has 64 MiB, which is too little for parallel queries.
         memory = [f"--shared_buffers={self.memory // 4}MB", "--dynamic_shared_memory_type=sysv"]
-        network = ["--listen_addresses=*", *_WATCH_CLIENTS]
-        return [*words, *network, *memory, f"--archive_command={recovery.command('spool', '%p')}"]
+        return [*_WATCH_CLIENTS, *memory, f"--archive_command={recovery.command('spool', '%p')}"]
 
     @contextmanager
     def running(self, folder: Path, place: Path, log: BinaryIO | None = None) -> Iterator[subprocess.Popen[bytes]]:

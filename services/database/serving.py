@@ -6,7 +6,8 @@ import os
 import select
 import socket
 import subprocess
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from . import upgrades
@@ -15,29 +16,49 @@ from .engine import LIVE, Engine, FailedError, ending
 from .folders import Folders, version_of
 
 _CONTROL = LIVE / "control"
-_DONE = "done"
+DONE = "done"
 
 
 def serve(engine: Engine, folders: Folders, mark: str = "") -> None:
     """Run until a signal comes. Raise FailedError if the server exits."""
-    with folders.locked("server"), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as control:
+    with folders.locked("server"):
         recovery.finish(folders, engine.memory)
-        folder = chosen(engine, folders, mark)
-        if not _has_files(folder) and any(map(_has_files, folders.kept())):  # for an older agent: Redis would run
-            raise FailedError(f"{folder.name} was emptied; run `utopia database restore`, or see `utopia why`")
-        if folders.history()[-1:] != [folder]:
-            folders.use(folder)
+        if ((folder := opened(engine, folders, mark)) / "standby.signal").exists():
+            raise FailedError(f"{folder.name} is a standby's copy, and may lack rows; deploy `standby: true` again")
+        with listening() as control:
+            client, result = b"", ""
+            while True:
+                upgrades.note_use(folders, folders.history()[-1], mark)
+                with engine.running(folders.history()[-1], LIVE) as server:
+                    if client:
+                        answer(control, client, result)
+                    name, client = _request(control, server)
+                result = switched(engine, folders, folders.root / os.fsdecode(name))
+
+
+def opened(engine: Engine, folders: Folders, mark: str) -> Path:
+    """Put the folder for this version into use, and return it."""
+    folder = chosen(engine, folders, mark)
+    if not _has_files(folder) and any(map(_has_files, folders.kept())):  # for an older agent: Redis would run
+        raise FailedError(f"{folder.name} was emptied; run `utopia database restore`, or see `utopia why`")
+    if folders.history()[-1:] != [folder]:
+        folders.use(folder)
+    return folder
+
+
+@contextmanager
+def listening() -> Iterator[socket.socket]:
+    """Yield the socket that gets the requests of `switch`."""
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as control:
         _CONTROL.unlink(missing_ok=True)
         control.bind(str(_CONTROL))
-        client, answer = b"", ""
-        while True:
-            upgrades.note_use(folders, folders.history()[-1], mark)
-            with engine.running(folders.history()[-1], LIVE) as server:
-                if client:
-                    with suppress(ConnectionRefusedError):  # it has left
-                        control.sendto(answer.encode(), client)
-                name, client = _request(control, server)
-            answer = _switched(engine, folders, folders.root / os.fsdecode(name))
+        yield control
+
+
+def answer(control: socket.socket, client: bytes, result: str) -> None:
+    """Send the result of a switch."""
+    with suppress(ConnectionRefusedError):  # it has left
+        control.sendto(result.encode(), client)
 
 
 def switch(folder: Path) -> None:
@@ -45,8 +66,8 @@ def switch(folder: Path) -> None:
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as control:
         control.bind("")  # Linux chooses an address for the answer
         control.sendto(folder.name.encode(), str(_CONTROL))
-        if (answer := control.recv(1 << 16).decode()) != _DONE:
-            raise FailedError(answer)
+        if (result := control.recv(1 << 16).decode()) != DONE:
+            raise FailedError(result)
 
 
 def chosen(engine: Engine, folders: Folders, mark: str = "") -> Path:
@@ -97,14 +118,15 @@ def _request(control: socket.socket, server: subprocess.Popen[bytes]) -> tuple[b
     return control.recvfrom(256)
 
 
-def _switched(engine: Engine, folders: Folders, folder: Path) -> str:
+def switched(engine: Engine, folders: Folders, folder: Path) -> str:
+    """Put a folder into use if a server starts on it. Return DONE, or the error."""
     try:
         with engine.private(folder):
             print(f"Switching to {folder.name}.", flush=True)
     except FailedError as error:
         return str(error)
     folders.use(folder)
-    return _DONE
+    return DONE
 
 
 def _numbers(version: str) -> list[int]:

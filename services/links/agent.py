@@ -7,13 +7,14 @@ import logging
 import os
 import socket
 import time
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 
-from services.links import containers, kernel, probes, table
+from services.links import containers, kernel, probes, resets, table
 from services.links.containers import Container
 from services.links.files import Files
 from services.links.monitor import Monitor
+from services.links.primaries import Primaries
 from services.links.refusals import Refusals
 from services.links.scheduler import Scheduler
 from services.links.settings import Settings
@@ -22,6 +23,8 @@ from utopia_lib.messages.links import Report
 from utopia_lib.service.slowness import stretched
 
 log = logging.getLogger(__name__)
+
+_PRIMARY_SECONDS, _SEARCH_SECONDS = 0.5, 0.1  # between two looks at a primary, and while a pair has none
 
 
 class Agent:
@@ -39,9 +42,12 @@ class Agent:
         self._changed, self._untidy, self._news = asyncio.Event(), asyncio.Event(), asyncio.Event()
         self._replaced: set[Container] = set()  # have started or ended since the last `_tidy`
         self._may_have_flows = True  # a name has led somewhere since the last search for stale flows
+        self._primaries, self._has_pairs = Primaries(), asyncio.Event()
+        self._served: dict[str, str] = {}  # the primaries whose predecessors have no connections left
 
     async def run(self) -> None:
         """Work until cancelled. Raise OSError if the kernel rejects the first rules."""
+        await self._meet_pairs()
         await self._apply()
         if self._in_force is None:
             raise OSError(f"the kernel needs nftables with NAT, or list {self._settings.name} in utopia-links.except")
@@ -51,6 +57,7 @@ class Agent:
         async with asyncio.TaskGroup() as group:
             for work in (docker, self._follow(), self._update(), self._watch(), self._probe(), self._tidy()):
                 group.create_task(work)
+            group.create_task(self._follow_primaries())
 
     def _take(self, running: frozenset[Container]) -> None:
         self._replaced |= running ^ self._containers
@@ -82,6 +89,7 @@ class Agent:
                     news.cancel()
                 if request.done() and (feed := request.result()) and feed != self._feed:
                     self._feed = feed
+                    await self._meet_pairs()
                     await self._apply()
                     self._files.write("feed", feed)
                 if "rules" in self._faults:
@@ -91,7 +99,9 @@ class Agent:
         async with self._turn:
             self._distrust_changed_table()
             feed = self._feed
-            ways = derive(self._settings, feed, self._containers, self._silent)
+            ways = derive(self._settings, feed, self._containers, self._silent, self._primaries.tasks)
+            if ways.pairs:
+                self._has_pairs.set()
             self._refusals.know(feed, ways, time.time())
             if ways == self._in_force:
                 return
@@ -161,6 +171,38 @@ class Agent:
             if silent != self._silent:
                 self._silent = silent
                 self._changed.set()
+
+    async def _meet_pairs(self) -> None:
+        """Find the primaries of newly used databases, before a task starts that calls them."""
+        if any(each.pair for each in self._feed.targets.values()):
+            known = self._in_force.pairs if self._in_force else {}
+            pairs = derive(self._settings, self._feed, self._containers).pairs
+            await self._primaries.look({app: members for app, members in pairs.items() if app not in known})
+
+    async def _follow_primaries(self) -> None:
+        """Lead to each new primary, and end the connections to the one before it."""
+        primaries = self._primaries
+        while await self._has_pairs.wait():
+            before = dict(primaries.tasks)
+            await primaries.look(self._in_force.pairs if self._in_force else {})
+            primaries.keep_only(self._feed.targets)
+            if primaries.tasks != before:
+                await self._apply()
+            ways = self._in_force or Ways()
+            if new := {app: task for app, task in primaries.tasks.items() - self._served.items() if app in ways.pairs}:
+                with self._noting("connections"):
+                    log.info("the primaries are %s", ", ".join(sorted(new.values())))
+                    await resets.end([each for each in await kernel.connections() if self._is_former(each, new)])
+                    self._served = {app: task for app, task in (self._served | new).items() if app in ways.pairs}
+            if not ways.pairs:
+                self._has_pairs.clear()
+            await asyncio.sleep(_PRIMARY_SECONDS if primaries.are_confirmed(ways.pairs) else _SEARCH_SECONDS)
+
+    def _is_former(self, connection: kernel.Connection, apps: Collection[str]) -> bool:
+        ways = self._in_force or Ways()
+        caller = next((each.mac for each in self._containers if each.address == connection.source), "")
+        app = ways.names.get((caller, connection.address), "")
+        return app in apps and connection.endpoint not in ways.targets[app].get(connection.port, ())
 
     async def _tidy(self) -> None:
         """Remove what the kernel remembers of ended containers and of instances that get no more calls."""

@@ -15,7 +15,7 @@ from utopia_lib.service.slowness import stretched
 
 _SECONDS = stretched(60)
 _CALL = re.compile(r"(?:([0-9a-f:]{17}) \. )?([0-9.]+) \. (6|17) \. (\d+) [^,}]*?packets (\d+)")
-_FLOW = re.compile(r"src=(\S+) dst=(\S+) sport=\d+ dport=(\d+) .*?src=(\S+) dst=\S+ sport=(\d+)")
+_FLOW = re.compile(r"src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+) .*?src=(\S+) dst=\S+ sport=(\d+)")
 _BRIDGES = Path("/proc/sys/net/bridge")
 
 
@@ -32,6 +32,16 @@ class Flow(NamedTuple):
     """Datagrams from a container to the address of a name, and where they lead."""
 
     source: str
+    address: str
+    port: int
+    endpoint: tuple[str, int]
+
+
+class Connection(NamedTuple):
+    """The same for TCP."""
+
+    source: str
+    source_port: int
     address: str
     port: int
     endpoint: tuple[str, int]
@@ -65,13 +75,24 @@ async def filter_bridge(bridge: str) -> None:
 async def flows() -> set[Flow]:
     """Return the flows of UDP to names. Each keeps its instance for as long as datagrams follow."""
     listed = await _run("conntrack", "-L", "-p", "udp", "-d", str(NETWORK))
-    return {Flow(source, to, int(port), (end, int(at))) for source, to, port, end, at in _FLOW.findall(listed)}
+    return {Flow(source, to, int(port), (end, int(at))) for source, _, to, port, end, at in _found(listed)}
 
 
-async def end_flows(source: str, endpoint: tuple[str, int] | None = None) -> None:
-    """Make the next datagrams from an address pass the rules again: all, or those that led to an endpoint."""
+async def connections() -> set[Connection]:
+    """Return the TCP connections to names that have not ended."""
+    lines = (await _run("conntrack", "-L", "-p", "tcp", "-d", str(NETWORK))).splitlines()
+    listed = _found("\n".join(line for line in lines if " ESTABLISHED " in line or " SYN_" in line))
+    return {Connection(source, int(own), to, int(port), (end, int(at))) for source, own, to, port, end, at in listed}
+
+
+def _found(listed: str) -> list[tuple[str, ...]]:
+    return [(source, own, to, *rest) for source, to, own, *rest in _FLOW.findall(listed)]
+
+
+async def end_flows(source: str, endpoint: tuple[str, int] | None = None, protocol: str = "udp") -> None:
+    """Make the next packets from an address pass the rules again: all, or those that led to an endpoint."""
     only = ("--reply-src", endpoint[0], "--reply-port-src", str(endpoint[1])) if endpoint else ()
-    await _run("conntrack", "-D", "-p", "udp", "-s", source, *only, harmless=" 0 flow entries")
+    await _run("conntrack", "-D", "-p", protocol, "-s", source, *only, harmless=" 0 flow entries")
 
 
 async def forget_neighbours(addresses: Iterable[str]) -> None:

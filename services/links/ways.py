@@ -8,7 +8,9 @@ from dataclasses import dataclass, field
 from services.links.containers import Container
 from services.links.settings import Settings
 from utopia_lib.messages.links import Feed, Target, mac_of
+from utopia_lib.model.databases import pair
 
+_ITSELF = "#itself"  # ends the name under which one member of a pair calls the other, and not the primary
 Endpoint = tuple[str, int]
 Ports = dict[int, list[Endpoint]]  # by the dialled port
 
@@ -25,12 +27,17 @@ class Ways:
     published: set[int] = field(default_factory=set)
     targets: dict[str, Ports] = field(default_factory=dict)
     confined: set[str] = field(default_factory=set)  # callers for which the environment is always closed
+    pairs: dict[str, dict[str, Endpoint]] = field(default_factory=dict)  # application -> task -> its Patroni
 
 
 def derive(
-    settings: Settings, feed: Feed, containers: Collection[Container], silent: Collection[Endpoint] = ()
+    settings: Settings,
+    feed: Feed,
+    containers: Collection[Container],
+    silent: Collection[Endpoint] = (),
+    primaries: Mapping[str, str] | None = None,
 ) -> Ways:
-    """Return the ways. `silent` endpoints get calls only if there is no other."""
+    """Return the ways. `silent` endpoints get calls only if there is no other. `primaries`: tasks, by application."""
     ways, running = Ways(), {each.task: each for each in containers if each.task}
     edges = (*settings.edges, *filter(None, [settings.common_address]))
     for container in running.values():
@@ -50,12 +57,23 @@ def derive(
                 if caller != mac_of(name):
                     ways.unlinked.add(caller)
             if used not in task.denied or not (settings.closed or task.confined):
-                ways.names[caller, address] = used
+                is_member = target.pair and task.app == pair.partner(used)
+                ways.names[caller, address] = used + _ITSELF if is_member else used
     # A bridge returns no packet to its sender. Docker's proxy at the host port does.
     own_callers = {task.app for task in feed.tasks.values() if task.app in task.uses}
     near = {name: each for name, each in running.items() if each.on_bridge and settings.icc}
     for used in set(ways.names.values()):
-        ports = _ports(settings, feed.targets.get(used, Target()), {} if used in own_callers else near)
+        target = feed.targets.get(used.removesuffix(_ITSELF), Target())
+        if target.pair and not used.endswith(_ITSELF):
+            members = {x.task: _ports(settings, Target((x,)), near) for x in (*target.pair.own, *target.pair.other)}
+            ways.pairs[used] = {
+                task: own.pop(pair.API_PORT)[0] for task, own in members.items() if pair.API_PORT in own
+            }
+            ways.targets[used] = members.get((primaries or {}).get(used, ""), {})
+            continue
+        ports = _ports(
+            settings, Target(target.pair.own) if target.pair else target, {} if used in own_callers else near
+        )
         ways.targets[used] = {port: [e for e in found if e not in silent] or found for port, found in ports.items()}
     return ways
 

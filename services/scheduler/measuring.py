@@ -12,6 +12,7 @@ from services.scheduler.launching.engine import Engine
 from services.scheduler.metrics import Metrics
 from services.scheduler.placement import pins
 from services.scheduler.root import Root
+from utopia_lib.model.databases import pair
 from utopia_lib.model.definition import labels
 
 _STARTS = (Condition.PROVISIONED, Condition.STAGING, Condition.STARTING)
@@ -80,10 +81,11 @@ def connect(metrics: Metrics, root: Root, engine: Engine, deployments: Deploymen
         lambda: {
             (app.id[1:], host, "database" if labels.DATABASE in app.labels else "application"): 1
             for app in root.group.all_apps().values()
-            if app.instances and pins.has_data(app) and labels.PREVIEW not in app.labels
+            if app.instances and pins.has_data(app) and app.labels.keys().isdisjoint({labels.PREVIEW, labels.STANDBY})
             for host in pins.named_hosts(app)
         },
     )
+    metrics.gauge_by("utopia_database_healthy_members", ("database",), lambda: _healthy_members(root, engine))
     metrics.counter("marathon.mesos.offers.incoming.counter")
     for name in (*_NEVER, *_OUT_OF_MEMORY.values()):
         metrics.counter(name)
@@ -95,6 +97,16 @@ def connect(metrics: Metrics, root: Root, engine: Engine, deployments: Deploymen
         engine.handle(event)
 
     engine.mesos.on_event = handle
+
+
+def _healthy_members(root: Root, engine: Engine) -> dict[tuple[str, ...], int]:
+    """Count them for each database with a standby. Only a primary and a synchronous standby are healthy."""
+    found: dict[tuple[str, ...], int] = {}
+    for app in root.group.all_apps().values():
+        if app.instances and labels.STANDBY in app.labels:
+            own, key = engine.registry.of(app.id).values(), (pair.first(app.id[1:]),)
+            found[key] = found.get(key, 0) + any(each.condition is Condition.RUNNING and each.healthy for each in own)
+    return found
 
 
 def _count(metrics: Metrics, event: Mapping[str, Any]) -> None:

@@ -61,6 +61,7 @@ CONSOLE_LAYERS = (
         "exec",
         "rollout",
         "sets",
+        "standby",
         "data",
         "autoscaling",
         "releases",

@@ -53,15 +53,25 @@ class Instance:
 
 
 @dataclass(frozen=True, slots=True)
+class Pair:
+    """The instances of both members of a database with a standby. They need each other before they are healthy."""
+
+    own: tuple[Instance, ...] = ()
+    other: tuple[Instance, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
 class Target:
     """A used application. `edge_ports`: its `tcp` ports, which its callers may also reach at the edges.
 
     `through_edges`: dialled ports that need the work of an edge. They lead there while the environment is open.
+    With `pair`, calls lead to the member that the agent finds to be the primary.
     """
 
     instances: tuple[Instance, ...] = ()
     edge_ports: tuple[int, ...] = ()
     through_edges: tuple[int, ...] = ()
+    pair: Pair | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -169,15 +179,20 @@ def _token(key: bytes) -> str:
 
 
 def _target(document: Any) -> Target:
-    instances = tuple(
+    ports = (tuple(map(_port, document[key])) for key in ("edge_ports", "through_edges"))
+    pair = Pair(_instances(both["own"]), _instances(both["other"])) if (both := document.get("pair")) else None
+    return Target(_instances(document["instances"]), next(ports), next(ports), pair)
+
+
+def _instances(documents: Any) -> tuple[Instance, ...]:
+    return tuple(
         Instance(
             _a(str, each["task"]),
             str(IPv4Address(_a(str, each["address"]))),
             tuple((_port(dialled), _port(host)) for dialled, host in each["ports"]),
         )
-        for each in document["instances"]
+        for each in documents
     )
-    return Target(instances, tuple(map(_port, document["edge_ports"])), tuple(map(_port, document["through_edges"])))
 
 
 def _refusal(each: Any) -> Refusal:

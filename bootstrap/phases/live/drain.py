@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from dataclasses import replace
 from functools import partial
 
 from bootstrap.base import pace
@@ -15,10 +16,14 @@ from bootstrap.phases import Context
 from bootstrap.phases.live import scheduler, waiting
 from bootstrap.phases.live.scheduler import Drain, Scheduler, Task
 from bootstrap.topology.plan import Phase
+from utopia_lib.model.databases import pair
+from utopia_lib.model.definition import labels
 
 TEMPORARY = "bootstrap, until its operation ends"  # `by` of the drains that we end ourselves; others are an operator's
 SECONDS = 1800.0  # for slow starts and for runs. The same command waits again
 BLOCKED_SECONDS = 10.0  # room may appear: other tasks end, and a resumed agent makes its first offer
+PARTNER_SECONDS = 300.0  # for the other member of a database to catch up, as after the reboot of its host
+_HANDS_OVER, _AWAITS_PARTNER = "hands over", "partner"  # our reasons for a member of a pair
 
 
 def drain(
@@ -72,7 +77,7 @@ def refuse_blocked(context: Context, nodes: Collection[str], accepted: Collectio
     continues = any(each.by == TEMPORARY for each in api.drains().values())
     while blocked := [
         (host, task)
-        for host, task in _blocked(map(api.preview, agents))
+        for host, task in _blocked(api, map(api.preview, agents))
         if not _may_stop(context, task, accepted) and not (continues and task.reason == "no room")
     ]:
         if _is_final(blocked, since):
@@ -89,7 +94,7 @@ def _await(context: Context, phase: Phase, api: Scheduler, agents: Sequence[str]
         if ended := [host for host in agents if host not in found]:
             raise RefusedError(f"someone has ended the drain of {', '.join(ended)}", next_step="bootstrap status")
         drains = [found[host] for host in agents if found[host].state != "drained"]
-        blocked = list(_blocked(drains))
+        blocked = list(_blocked(api, drains))
         # The scheduler stops an accepted application at once, so it learns only of those that cannot move.
         stopping = [(host, task.app) for host, task in blocked if _may_stop(context, task, accepted)]
         for host in dict(stopping):
@@ -124,13 +129,23 @@ def _taken_back_if_refused(api: Scheduler, agents: Collection[str]) -> Iterator[
 def _may_stop(context: Context, task: Task, accepted: Collection[str]) -> bool:
     """Return whether the downtime of its application is accepted. The name of a role means that role."""
     applications = {f"/{name.removeprefix('/')}" for name in accepted if name not in context.cluster.roles}
-    return AGENT in accepted or task.app in applications
+    return AGENT in accepted or task.app in applications or task.reason == _HANDS_OVER
 
 
-def _blocked(drains: Iterable[Drain]) -> Iterator[tuple[str, Task]]:
+def _blocked(api: Scheduler, drains: Iterable[Drain]) -> Iterator[tuple[str, Task]]:
     """Yield the tasks that will not leave by themselves, each with its host."""
-    for each in drains:
-        yield from ((each.host, task) for task in each.tasks if task.state == "blocked")
+    found = [(each.host, task) for each in drains for task in each.tasks if task.state == "blocked"]
+    apps = api.applications() if any(task.reason == "data" for _, task in found) else []
+    members = {app["id"]: app for app in apps if labels.STANDBY in (app.get("labels") or {})}
+    drained = api.drains() if members else {}
+    for host, task in found:
+        other = members.get(pair.partner(task.app)) if task.app in members and task.reason == "data" else None
+        if other is None or any(each[0] == "hostname" and each[-1] in drained for each in other["constraints"]):
+            yield host, task
+        elif other["tasksHealthy"]:  # it is the primary, or has all rows. Patroni hands over when it is stopped
+            yield host, replace(task, reason=_HANDS_OVER)
+        else:
+            yield host, replace(task, reason=_AWAITS_PARTNER, message=f"{other['id'][1:]} cannot take over yet")
 
 
 def _is_leaving(task: Task) -> bool:
@@ -138,7 +153,8 @@ def _is_leaving(task: Task) -> bool:
 
 
 def _is_final(blocked: Iterable[tuple[str, Task]], since: float) -> bool:
-    return any(task.reason != "no room" for _, task in blocked) or pace.now() - since > BLOCKED_SECONDS
+    seconds = {"no room": BLOCKED_SECONDS, _AWAITS_PARTNER: PARTNER_SECONDS}
+    return any(task.reason not in seconds or pace.now() - since > seconds[task.reason] for _, task in blocked)
 
 
 def _refusal(blocked: Sequence[tuple[str, Task]]) -> RefusedError:
@@ -147,6 +163,7 @@ def _refusal(blocked: Sequence[tuple[str, Task]]) -> RefusedError:
         "data": "copy the data to another host with `utopia data move APP`, and wait until it has ended",
         "pinned": "change the application's `place`",
         "no room": "add an agent, or scale applications down",
+        _AWAITS_PARTNER: "wait until `utopia database list` shows a synchronous standby",
     }
     steps = dict.fromkeys(remedies[task.reason] for _, task in blocked if task.reason in remedies)
     names = ",".join(app[1:] if app.count("/") > 1 else app for app in apps)

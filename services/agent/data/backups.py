@@ -35,7 +35,7 @@ _OF_A_RESTORE = re.compile(moves.PATH + r"/[^/]+/[^/]+/(room|copies)(/.*)?")
 
 def may(method: str, path: str) -> bool:
     """Return whether the backup service may send this request. It can neither delete a folder nor use `exec`."""
-    is_list = method == "GET" and path.partition("?")[0] == "/v1/data"
+    is_list = method == "GET" and path.partition("?")[0] in ("/v1/data", "/v1/databases")
     return is_list or path.startswith(f"{PATH}/") or bool(_OF_A_RESTORE.fullmatch(path))
 
 

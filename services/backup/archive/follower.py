@@ -14,12 +14,12 @@ from services.backup import store
 from services.backup.archive import expiry, pulling, summaries
 from services.backup.archive.index import Index
 from services.backup.archive.places import Places
-from services.backup.data import history
+from services.backup.data import history, primaries
 from services.backup.data.agents import AgentError, Agents, Json
 from services.backup.data.applications import Application
 from services.backup.settings import Settings
 from utopia_lib.backups.batches import HEADER, Batch
-from utopia_lib.backups.errors import BackupError
+from utopia_lib.backups.errors import BackupError, PartError
 from utopia_lib.backups.states import time_of
 
 log = logging.getLogger(__name__)
@@ -53,6 +53,7 @@ class Follower:
         self._wake, self._is_stopped = threading.Event(), False
         self._waiting: list[threading.Event] = []
         self._idle: list[Batch] = []  # at most one, which is not stored yet
+        self._source = app  # as at the last visit: of a pair, its primary
         self._base = _Base(shared, self._wake)
         self.thread = threading.Thread(target=self._run, name=f"archive-{app.id}", daemon=True)
 
@@ -87,8 +88,8 @@ class Follower:
         try:
             store.require_writer(self._shared.settings)
             try:
-                spool = self._drain()
-            except AgentError:
+                spool = self._drain(self._primary())
+            except PartError:
                 self._store_idle()  # the host may never answer again
                 raise
             last = self._last()
@@ -109,18 +110,34 @@ class Follower:
         was_stopped = summaries.one(self._shared.settings, self.app.id, time.time())["state"] == summaries.STOPPED
         return {"state": summaries.WAITING} if was_stopped else {}
 
-    def _drain(self) -> Json:
+    def _primary(self) -> Application:
+        """Return the member to visit. After a switch, first get the last WAL of the one before it, if that answers."""
+        before, self._source = self._source, primaries.located(Agents(self._shared.settings), self.app)
+        if before.folder != self._source.folder and any(
+            x.folder == before.folder and x.serving for x in self.app.members
+        ):
+            try:
+                self._drain(before, flushes=False)
+            except AgentError as error:
+                log.warning("the last WAL of the former primary of %s is not archived: %s", self.app.id, error)
+        return self._source
+
+    def _drain(self, app: Application, *, flushes: bool = True) -> Json:
         """Upload until the spool is empty, and return its state. The next visit confirms the last batch."""
         shared, agents, flushed = self._shared, Agents(self._shared.settings), -float("inf")
+        skipped = ""
         while True:
-            app, before = self.app, self._last(*self._idle)
-            if flush := time.monotonic() - flushed >= VISIT_SECONDS:
+            before = self._last(*self._idle)
+            if flush := flushes and time.monotonic() - flushed >= VISIT_SECONDS:
                 flushed = time.monotonic()
             # A file, so that a slow host holds up no upload of another database.
             with tempfile.TemporaryFile(dir=shared.settings.folder) as file:
                 with shared.visits[app.host]:
-                    spool = pulling.visit(agents, app, before.tail if before else "", file, flush=flush)
-                batch = pulling.batch_of(app.id, spool, before)
+                    spool = pulling.visit(agents, app, skipped or (before.tail if before else ""), file, flush=flush)
+                batch, skipped = pulling.batch_of(app.id, spool, before), ""
+                if app.member and batch and before and _is_overtaken(batch, before, spool):
+                    skipped = batch.tail  # the next visit deletes them
+                    continue
                 if batch and spool["entries"]:
                     if before and batch.line != before.line:
                         self._store_idle()
@@ -139,7 +156,7 @@ class Follower:
         if spool["lost"]:
             return {"state": summaries.WAITING, "problem": "its data folder was lost"}
         if not spool["spool"]:
-            return {"state": summaries.OLD, "problem": ""} if self.app.serving else {"problem": "it does not run"}
+            return {"state": summaries.OLD, "problem": ""} if self._source.serving else {"problem": "it does not run"}
         is_taking = self._base.is_running  # before the index is read, which has the base when that thread ends
         chains = self._shared.index.chains(self.app.id)
         taken = max((time_of(each.backup) for chain in chains[-1:] for each in chain.bases), default=0)
@@ -148,7 +165,7 @@ class Follower:
         has_gap = spool["gap"] or (has_hole and not taken) or 0 < taken <= self.damaged
         is_due = not is_continued or time.time() - taken > BASE_SECONDS
         if is_due and spool["answers"] and not (is_taking or self._is_stopped):
-            self._base.start(self.app, after_gap=has_gap)
+            self._base.start(self._source, after_gap=has_gap)
         problem = self._base.problem if is_due else ""
         return {
             "state": summaries.ARCHIVING if is_continued else summaries.WAITING,
@@ -172,6 +189,11 @@ class Follower:
         if not self._is_stopped:
             saved = summaries.of_saved(index.chains(app, self._idle), index.streams(app))
             summaries.note(self._shared.settings, app, time.time(), **saved, **changes)
+
+
+def _is_overtaken(batch: Batch, before: Batch, spool: Json) -> bool:
+    """Return whether a member has kept these entries from an earlier time as the primary. They are not the newest."""
+    return batch.line != before.line and all(each["time"] < before.line / 1000 for each in spool["entries"])
 
 
 class _Base:

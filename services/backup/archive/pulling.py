@@ -15,7 +15,7 @@ from utopia_lib.backups.batches import HEADER, MARK, Batch
 
 def visit(agents: Agents, app: Application, after: str, file: IO[bytes], *, flush: bool) -> Json:
     """Confirm the entries up to the id `after`, and write the next ones as a batch. Return the state of the spool."""
-    blocks = agents.read("POST", app.host, f"/v1/backups/{app.id}/wal?after={after}&flush={flush:d}")
+    blocks = agents.read("POST", app.host, f"/v1/backups/{app.folder}/wal?after={after}&flush={flush:d}")
     with contextlib.closing(as_file(blocks)) as answer:
         try:
             state: Json = json.loads(answer.readline(BLOCK))

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from http import HTTPStatus
 from typing import Any
 
@@ -16,6 +16,7 @@ from utopia_lib.backups.errors import PartError
 from utopia_lib.http import trust
 from utopia_lib.http.blocking import Connection, Login
 from utopia_lib.messages import edge_report
+from utopia_lib.model.databases import pair
 from utopia_lib.model.definition import labels
 from utopia_lib.model.names import data_folder
 from utopia_lib.service import logins
@@ -42,6 +43,18 @@ class Application:
     serving: frozenset[str]
     paths: tuple[str, ...] = ()
     database: str = ""  # ENGINE:VERSION, for one of ours
+    member: str = ""  # of a database with a standby: the application that the other fields describe
+    members: tuple[Application, ...] = ()  # both, while it has a twin. See primaries.py
+
+    @property
+    def folder(self) -> str:
+        """Return the name under which its host has the data."""
+        return self.member or self.id
+
+    @property
+    def home(self) -> str:
+        """Return the host on which a restored platform looks for the data."""
+        return self.members[0].host if self.members else self.host
 
 
 def every(settings: Settings) -> list[Application]:
@@ -59,11 +72,24 @@ def _listed(settings: Settings, only: str) -> list[Application]:
     if found is None:
         raise PartError("the scheduler has no list of applications")
     lasting = (each for each in found["apps"] if labels.PREVIEW not in (each.get("labels") or {}))
-    return sorted(filter(None, map(_parse, lasting)), key=lambda each: each.id)
+    apps = {each.id: each for each in map(_parse, lasting) if each}
+    own = (each for each in apps.values() if not (each.member and pair.is_twin(each.id)))
+    return sorted((_joined(each, apps.get(pair.partner(each.id))) for each in own), key=lambda each: each.id)
+
+
+def _joined(app: Application, twin: Application | None) -> Application:
+    return replace(app, members=(app, twin)) if app.member and twin and twin.member else app
 
 
 def one(settings: Settings, app: str) -> Application | None:
     """Return TEAM/NAME, or None if it does not exist or has no `data`. Raise PartError."""
+    found = _one(settings, app)
+    if not (found and found.member):
+        return found
+    return None if pair.is_twin(app) else _joined(found, _one(settings, pair.partner(app)))
+
+
+def _one(settings: Settings, app: str) -> Application | None:
     found = _get(settings, f"/v2/apps/{app}?embed=app.tasks")
     return None if found is None else _parse(found["app"])
 
@@ -92,6 +118,7 @@ def _parse(document: dict[str, Any]) -> Application | None:
         serving=frozenset(each["id"] for each in healthy),
         paths=_paths(document, next(each for each in volumes if each.get("hostPath") == data_folder(app))),
         database=(document.get("labels") or {}).get(_DATABASE, "")[:40],
+        member=app if labels.STANDBY in (document.get("labels") or {}) else "",
     )
 
 

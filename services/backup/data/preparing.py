@@ -11,7 +11,7 @@ from collections.abc import Generator, Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from dataclasses import dataclass, replace
 
-from services.backup.data import applications
+from services.backup.data import applications, primaries
 from services.backup.data.agents import AgentError, Agents
 from services.backup.data.applications import Application
 from services.backup.settings import Settings
@@ -62,6 +62,7 @@ class _Work:
 
     def outcome(self, app: Application) -> Outcome:
         try:
+            app = self._current(app) if app.members else app
             if not (exists := self._exists(app)) and app.serving:  # it may have moved or gone since it was listed
                 app = self._current(app)
                 exists = self._exists(app)
@@ -81,11 +82,18 @@ class _Work:
 
     def _current(self, app: Application) -> Application:
         """Return its present state. A removed application leaves its folder, as a stopped one does."""
-        return applications.one(self._settings, app.id) or replace(app, instances=0, serving=frozenset())
+        end = min(time.monotonic() + INSTANCE_SECONDS, self._last_start)
+        while found := applications.one(self._settings, app.id):
+            try:
+                return primaries.located(self._agents, found)
+            except PartError:  # a standby is about to take over
+                if time.monotonic() >= end or self._agents.stop.wait(POLL_SECONDS):
+                    raise
+        return replace(app, instances=0, serving=frozenset())
 
     def _exists(self, app: Application) -> bool:
         with self._checks[self._host(app)]:
-            room = self._agents.ask("GET", app.host, f"/v1/moves/{app.id}/room")
+            room = self._agents.ask("GET", app.host, f"/v1/moves/{app.folder}/room")
         if room.get("moved_to"):
             raise AgentError(app.host, f"the data has moved to {room['moved_to']}; run `utopia why -a {app.id}`")
         if room.get("lost"):  # a copy of the new folder would push out those with the data
@@ -114,5 +122,5 @@ class _Work:
         with self._commands[self._host(app)]:
             if time.monotonic() >= self._last_start or self._agents.stop.is_set():
                 raise PartError("the backup command was not started, because other commands took too long")
-            answer = self._agents.ask("POST", app.host, f"/v1/backups/{app.id}/prepare")
+            answer = self._agents.ask("POST", app.host, f"/v1/backups/{app.folder}/prepare")
         return Outcome(app, prepared=True, folder=answer["folder"])

@@ -27,8 +27,8 @@ def source(agents: Agents, outcome: Outcome) -> Source | Missing:
     if outcome.error is not None:
         output = outcome.error.output if isinstance(outcome.error, AgentError) else ""
         lines = [harmless.plain(each) for each in output.splitlines()[-OUTPUT_LINES:]]
-        return Missing(PART, app.id, str(outcome.error), {"host": app.host, "output": lines})
-    facts = {"host": app.host, "command": outcome.prepared, "folder": outcome.folder}
+        return Missing(PART, app.id, str(outcome.error), {"host": app.home, "output": lines})
+    facts = {"host": app.home, "command": outcome.prepared, "folder": outcome.folder}
     facts |= {"paths": list(app.paths)} if app.paths else {}
     facts |= {"database": app.database} if app.database else {}
     return Source(app.id, _blocks(agents, outcome, facts), facts, Contents(folders={app.id}))
@@ -37,7 +37,7 @@ def source(agents: Agents, outcome: Outcome) -> Source | Missing:
 def _blocks(agents: Agents, outcome: Outcome, facts: Json) -> Iterator[bytes]:
     app, tail = outcome.app, b""
     path = f"prepared?{urlencode({'folder': outcome.folder})}" if outcome.prepared else "files"
-    for block in agents.read("GET", app.host, f"/v1/backups/{app.id}/{path}"):
+    for block in agents.read("GET", app.host, f"/v1/backups/{app.folder}/{path}"):
         yield block
         tail = (tail + block[-_TAIL:])[-_TAIL:]
     end = last_line(app.host, tail)

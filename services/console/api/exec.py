@@ -21,6 +21,7 @@ from services.console.errors import ConsoleError, Exit
 from services.console.exec import agent, failures, leaving, relay, runs
 from services.console.exec.places import Places
 from services.console.exec.request import Wanted, choose, marathon_id, parse
+from services.console.explain.databases import health
 from services.console.platform import marathon
 from services.console.platform.context import Console
 from services.console.platform.marathon import Instance, short_id
@@ -112,6 +113,8 @@ async def _run(request: web.Request, client: web.WebSocketResponse, trail: _Trai
             link = await runs.link(console, app, wanted, by=person.name, stack=stack, waiting=heartbeat)
             trail.facts |= _where(link.instance)
         else:
+            if wanted.port and not (wanted.instance or wanted.process):
+                app = await health.serving(console, app)
             instance = await _instance(console, app, wanted)
             trail.facts |= _where(instance)
             link = await stack.enter_async_context(

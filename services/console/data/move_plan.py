@@ -18,7 +18,7 @@ from services.console.records.changes import Change
 from services.console.records.documents import Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
-from services.console.releases import draft, from_config, from_processes, plan, requests
+from services.console.releases import draft, from_config, from_processes, plan, requests, standby
 from services.console.releases.draft import Draft
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
@@ -26,7 +26,7 @@ from services.console.rules import data, image
 from services.console.rules.finding import Finding, Proposal, refuse
 from services.console.rules.surroundings import Surroundings
 from utopia_lib.base.sizes import byte_size
-from utopia_lib.model.databases import server
+from utopia_lib.model.databases import pair, server
 
 
 async def start(console: Console, app: str, request: Request, by: str, *, job_id: str = "") -> requests.Started:
@@ -64,11 +64,15 @@ async def make(console: Console, app: str, request: Request) -> Plan:
             capacity=plan.UNKNOWN,
         )
     agents.access(console.settings, "the data folders")
+    refuse(await standby.findings(console, facts, before, request.kind))
     size, offers, images = await asyncio.gather(
-        _size(console, app, source, is_database=bool(server.of(before.application))),
+        _size(console, app, source, before),
         move_target.offers(console, before, source, request.to),
         registries.look_up(console.settings, before.images),
     )
+    if standby.is_member(before):
+        taken = (await gather(console, pair.partner(app))).data_host
+        offers = [replace(x, obstacle=f"{taken}: it has the other member") if x.host == taken else x for x in offers]
     target = move_target.choose(app, offers, size or 0, request.to)
     spec = replace(before, host=target)
     warnings = findings(before, spec, request.do, images)
@@ -99,13 +103,15 @@ async def check(console: Console, facts: Facts, spec: Spec, cause: str) -> None:
         )
 
 
-async def _size(console: Console, app: str, source: str, *, is_database: bool) -> int | None:
+async def _size(console: Console, app: str, source: str, spec: Spec) -> int | None:
     """Return the bytes of the folder, or None if counting takes too long for a plan."""
     restore = f"or return to the last backup: utopia data restore -a {app} --to ANOTHER"
-    if is_database:
+    if server.of(spec.application):
         restore = f"or return to the newest saved state: utopia database restore {app} --at latest --to ANOTHER"
     empty = f"or give up the data: `utopia remove -a {app}`, then `utopia data remove -a {app} --host {source}`"
     ways = (restore, empty) if console.settings.backup else (empty,)
+    if standby.is_member(spec):
+        ways = ("or wait: while the other member is the primary, a lost one is replaced by itself",)
     try:
         found = await Hosts(console.settings, app).ask("GET", source, "room", agents.patience())
     except AgentError as error:

@@ -91,7 +91,7 @@ def _is_live(facts: Facts) -> bool:
 def _file(old: server.Server, app: str) -> str:
     """Return its first utopia.yaml. The host of the old database may be dead, so it is not demanded."""
     only = {key: value for key, value in old.only.items() if key != "host"}
-    new = replace(old, name=app.partition("/")[2], only=only, labels={**old.labels, _OF: old.name})
+    new = replace(old, name=app.partition("/")[2], only=only, standby=(), labels={**old.labels, _OF: old.name})
     return f"{new.file()}instances: 0\n"
 
 

@@ -29,7 +29,7 @@ from services.console.records.documents import Journal
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
 from services.console.records.steps import PREPARING
-from services.console.releases import draft, from_config, from_processes, plan, requests, switches
+from services.console.releases import draft, from_config, from_processes, plan, requests, standby, switches
 from services.console.releases.draft import Draft
 from services.console.releases.plan import Plan
 from services.console.releases.request import Request
@@ -72,6 +72,8 @@ async def _make(console: Console, app: str, request: Request) -> tuple[Plan, Ori
     if request.base is not None and request.base != facts.base:
         raise plan.stale(app)
     before = draft.live_spec(facts)
+    await standby.refuse_twin(console, facts, before, request.kind)
+    refuse(await standby.findings(console, facts, before, request.kind))
     await move_plan.check(console, facts, before, "add `data` to utopia.yaml, and deploy it before the restore")
     origin, offers, images = await asyncio.gather(
         saved_states.chosen(console, facts, before.application, request),
@@ -137,6 +139,8 @@ def _lines(facts: Facts, spec: Spec, origin: Origin, target: Offer) -> list[Chan
     lines = [Change("data", f"{origin.text}{size} -> {target.host}", "backup", "", origin.name)]
     if spec.application.instances:
         lines.append(Change("downtime", f"{facts.app} restarts after the copy is verified"))
+    if standby.is_member(spec):
+        lines.append(Change("note", "its standby stops first, and afterwards copies the restored data"))
     if spec.application.jobs:
         lines.append(Change("note", "a job that is due during the switch fails"))
     if target.host != source:

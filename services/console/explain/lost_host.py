@@ -15,6 +15,8 @@ from services.console.platform.marathon import App
 from services.console.records import folders
 from services.console.records.documents import Json
 from services.console.records.progress import serves
+from utopia_lib.model.databases import pair
+from utopia_lib.model.definition.labels import STANDBY
 from utopia_lib.service.constraints import HOSTNAME_FIELDS
 
 _SECONDS = 2.5  # the agent gets 2
@@ -102,6 +104,9 @@ def explained(app: App, *, has_backups: bool, is_unsaved: bool = False, target: 
     if not risks.has_data(app):
         text = f"The platform has no contact with {host}, and `place` ties {name} to it."
         return Problem(text, next=[wait, f"or remove {host} from `place` in utopia.yaml, and deploy"])
+    if STANDBY in app.labels:
+        text = f"The platform has no contact with {host}, which has one member of the database {pair.first(name)}."
+        return Problem(text, next=["utopia database list    shows whether the other member serves", wait])
     text = f"The platform has no contact with {host}, which has the data of {name}."
     if not has_backups:
         return Problem(f"{text} No backup exists, because the environment has no destination for them.", next=[wait])

@@ -9,6 +9,7 @@ from services.console.platform.service import Service
 from services.console.platform.shared import Shared
 from services.console.settings import Settings
 from services.console.state.store import Store
+from utopia_lib.service.failover_store import FailoverStore
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,5 +23,6 @@ class Console:
     mesos: Service | None = None
     index: Service | None = None
     metrics: Service | None = None  # Prometheus
+    failover: FailoverStore | None = None
     shared: Shared = field(default_factory=Shared)  # answers for all viewers of the same moment
     scaling: asyncio.Lock = field(default_factory=asyncio.Lock, compare=False)  # held while autoscaling sends a step

@@ -11,9 +11,10 @@ from services.console.records import database_users, history, migration
 from services.console.records.documents import LIVE, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import load
-from utopia_lib.model.databases import server
+from utopia_lib.model.databases import pair, server
 from utopia_lib.model.definition import Application, storing
 from utopia_lib.model.definition.databases import PASSWORD, password_name
+from utopia_lib.model.definition.labels import STANDBY
 
 
 def last_settings(facts: Facts) -> Application | None:
@@ -41,6 +42,8 @@ async def _row(console: Console, app: str, apps: Sequence[Json]) -> Json | None:
         return None
     facts = await gather(console, app)
     if not (settings := last_settings(facts)) or not (found := server.of(settings)):
+        return None
+    if found.standby and pair.is_twin(app):
         return None
     row = {"app": app, "title": found.title, "state": state(facts), "host": facts.data_host, "image": settings.image}
     return {
@@ -70,6 +73,7 @@ def _users(app: str, apps: Sequence[Json]) -> dict[str, list[str]]:
     for each in apps:
         user = each["id"].strip("/").partition(".")[0]
         names = [name for name, secret in (each.get("secrets") or {}).items() if secret.get("source") == source]
-        if user != app and (names or app in dict(migration.uses(each))):
+        is_twin = user == pair.partner(app) and STANDBY in (each.get("labels") or {})
+        if user != app and not is_twin and (names or app in dict(migration.uses(each))):
             found[user] = [name.removesuffix(password_name("")) for name in names]
     return found

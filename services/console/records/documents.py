@@ -104,6 +104,7 @@ class Job(HasKind):
     pauses: bool | None = None  # `scale` of a process with `autoscale`: it pauses that, or resumes it
     last_good: int | None = None  # the newest release that has not failed. `previous` may have
     notes: list[str] = field(default_factory=list)  # lines for its end, if it succeeds
+    leaves_pair: bool = False  # of a database with a standby: its twin must leave first
 
     @property
     def app_id(self) -> str:

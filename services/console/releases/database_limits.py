@@ -12,6 +12,7 @@ from utopia_lib.model.databases.server import Server
 
 _WRITE = "to change it, write the number under `databases` in utopia.yaml, and deploy"
 _ADVICE = {"memory": _WRITE, "cpu": _WRITE, "version": "only `utopia database upgrade` changes it"}
+_ADVICE["standby"] = "to change it, deploy utopia.yaml with or without that line"
 
 
 def explained(changes: Sequence[Change], *, from_file: bool) -> Iterator[Change]:
@@ -20,7 +21,8 @@ def explained(changes: Sequence[Change], *, from_file: bool) -> Iterator[Change]
         top, _, rest = each.key.partition(".")
         variable, _, setting = rest.partition(".")
         is_whole = any(other.key == f"databases.{variable}.name" and not other.new for other in changes)
-        if top == "databases" and setting in _ADVICE and each.differs and not (is_whole or (from_file and each.new)):
+        applies = from_file and (each.new or setting == "standby")
+        if top == "databases" and setting in _ADVICE and each.differs and not (is_whole or applies):
             yield each._replace(text=f"{each.text} (not applied)")
             yield Change("warning", f"the database of {variable} keeps its present {setting}; {_ADVICE[setting]}")
         else:

@@ -12,16 +12,17 @@ from services.console.explain.capacity import capacity
 from services.console.explain.databases import health
 from services.console.platform import secrets
 from services.console.platform.context import Console
-from services.console.records import databases
+from services.console.records import databases, pairs
+from services.console.records.actions import kind_of
 from services.console.records.changes import Change
 from services.console.records.documents import FAILED, Json
 from services.console.records.facts import Facts, gather
 from services.console.records.spec import Spec
-from services.console.releases import database_images, database_limits, earlier, preview_databases
+from services.console.releases import database_images, database_limits, earlier, preview_databases, standby
 from services.console.rules import house
 from services.console.rules.finding import Finding
 from utopia_lib.model import definition
-from utopia_lib.model.databases import server, tags
+from utopia_lib.model.databases import pair, server, tags
 from utopia_lib.model.databases.server import Server
 from utopia_lib.model.definition import Application
 from utopia_lib.model.definition.application import Database, Preview
@@ -69,7 +70,9 @@ def staying(before: Spec | None, wanted: Collection[str] = ()) -> list[Change]:
 
 
 def generated(spec: Spec | None) -> tuple[str, ...]:
-    """Return the secrets that `give_password` sets at the start of a deployment."""
+    """Return the secrets that `give_passwords` sets at the start of a deployment."""
+    if standby.is_member(spec):
+        return PASSWORD, pair.STORE_PASSWORD
     return (PASSWORD,) if spec and server.of(spec.application) else ()
 
 
@@ -79,16 +82,26 @@ async def needs_build(console: Console, spec: Spec | None) -> bool:
     return bool(spec and own and await database_images.lack(console.settings, own.engine, spec.application.image))
 
 
-async def give_password(console: Console, app: str, by: str) -> bool:
-    """Set the password of a database, and return whether it had none. Of two requests at once, the first one counts."""
-    if is_missing := all(each.name != PASSWORD for each in await secrets.listed(console, app)):
-        await secrets.change(console, app, {PASSWORD: token_hex(16).encode()}, (), by, more={"if_missing": True})
-    return is_missing
+async def give_passwords(console: Console, spec: Spec, by: str) -> bool:
+    """Set those that a database lacks, and return whether there were any. Of two requests, the first one counts."""
+    app = spec.application.id
+    missing = set(generated(spec)) - {each.name for each in await secrets.listed(console, app)}
+    for name in sorted(missing):
+        value = token_hex(16) if name == PASSWORD else await pairs.password(console, pair.first(app))
+        await secrets.change(console, app, {name: value.encode()}, (), by, more={"if_missing": True})
+    return bool(missing)
 
 
 async def _add(found: Planned, console: Console, app: Application, wanted: Database, facts: Facts) -> None:
     last = databases.last_settings(facts)
     old = server.of(last) if last else None
+    if wanted.standby and pair.is_twin(wanted.name):
+        what, step = (
+            f"a database with a standby cannot be named {wanted.name}",
+            f"let its `name` not end with {pair.SUFFIX}",
+        )
+        found.findings.append(Finding(_KEY, what, next_steps=(step,)))
+        return
     if (last or facts.data_host) and (refusal := _mismatch(facts.app, wanted, old)):
         found.findings.append(refusal)
         return
@@ -96,6 +109,7 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
     release = platform.freedesktop_os_release().get("VERSION_CODENAME", "")
     parent = await preview_databases.parent(console, app, wanted)
     new = old.sized(wanted) if old else preview_databases.new(app, wanted, release, parent)
+    new = new if app.preview else new.for_user(app.name, wanted)
     found.findings.extend(preview_databases.differences(new, parent))
     if not (reason := _reason(facts, old, new)):
         known = None if facts.running else (await health.of(console, [facts.live])).get(facts.app)
@@ -139,6 +153,8 @@ def _mismatch(app: str, wanted: Database, old: Server | None) -> Finding | None:
     rename = ("give the database another `name` in utopia.yaml",)
     if old is None:
         return Finding(_KEY, f"{app} is another application, or has left its data", next_steps=rename)
+    if old.standby and pair.is_twin(app):
+        return Finding(_KEY, f"{app} is the second member of {pair.first(app)}", next_steps=rename)
     if old.engine != wanted.engine:
         return Finding(_KEY, f"{app} is {old.title}, not {wanted.engine}", next_steps=rename)
     if needed := lacking(wanted, old.version):
@@ -158,9 +174,15 @@ def _reason(facts: Facts, old: Server | None, new: Server) -> str:
     if facts.running and not facts.running.job.base:
         return f"is being created by {facts.running.job.by}"
     if old is None:
-        return "is created, and is empty"
+        return "is created with a standby, and is empty" if new.standby else "is created, and is empty"
     if facts.live is None or (facts.record and facts.record.result == FAILED):
         return f"starts again with its data on {facts.data_host}"
+    return _change(old, new)
+
+
+def _change(old: Server, new: Server) -> str:
+    if bool(new.standby) != bool(old.standby):
+        return "restarts, and gets a standby" if new.standby else "restarts with all rows, and without its standby"
     if new.sort != old.sort:
         return f"restarts; its present data sorts by `{new.sort}` only after `utopia database export` and `import`"
     if replace(new, memory=old.memory, cpu=old.cpu) != old:
@@ -185,6 +207,7 @@ async def _obstacles(
         for each in ruling.verdict.violations
         if each.level == ERROR
     ]
+    found += await standby.findings(console, facts, spec, kind_of("deploy"), left)
     needed, live = spec.definition(), facts.live
     if counted := earlier.uses(left, app.team).get(app.id):
         needed = {**needed, "mem": max(1, app.memory - counted.memory), "cpus": max(0.01, app.cpu - counted.cpu)}

@@ -38,6 +38,7 @@ from services.console.releases import (
     owners,
     previews,
     release_command,
+    standby,
     switches,
     testers,
     tree_changes,
@@ -60,6 +61,7 @@ from services.console.rules import (
 )
 from services.console.rules.finding import Finding, Proposal, refuse
 from services.console.rules.image import is_of_team
+from utopia_lib.model.databases import pair
 from utopia_lib.model.definition import trees
 from utopia_lib.model.image_name import ImageName
 
@@ -120,14 +122,15 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     drafted = from_secrets.completed(drafted, request, facts, await _secrets(console, drafted))
     drafted = from_config.completed(drafted, request, facts, config, revision)
     spec = drafted.spec or draft.live_spec(facts)
-    around, room, obstacle = await asyncio.gather(
+    of_pair, around, room, obstacle = await asyncio.gather(
+        _of_pair(console, request, facts, drafted),
         surroundings.gather(console, facts.spec, [spec], images),
         _room(console, request, facts, drafted),
         futile.obstacle(console, request, facts, drafted),
     )
     lines = database_limits.explained(drafted.changes, from_file=request.kind.reads_file)
     drafted = replace(drafted, changes=[*lines, *first.lines])
-    around = replace(around, absent=set(around.absent) - {*request.expected_apps, *first.apps})
+    around = replace(around, absent=set(around.absent) - {*request.expected_apps, *first.apps, *_twin(spec)})
     proposal = Proposal(
         spec=spec,
         before=facts.spec,
@@ -147,7 +150,7 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     findings += await data_host.findings(console, facts, spec) + await secret_checks.findings(
         console, spec, request.do, (*request.expected_secrets, *databases.generated(spec))
     )
-    findings += new_data.findings(facts, spec, holders, fits=room["fits"])
+    findings += [*new_data.findings(facts, spec, holders, fits=room["fits"]), *of_pair]
     if drafted.changed and drafted.definition and not automatic and not any(each.refuses for each in findings):
         findings += await trial.findings(console, spec, drafted.definition, facts.spec)
     ruling, copy_of = None, drafted.release.get("copy_of")
@@ -189,6 +192,17 @@ async def make(console: Console, app: str, request: Request, *, automatic: bool 
     )
 
 
+async def _of_pair(console: Console, request: Request, facts: Facts, drafted: Draft) -> list[Finding]:
+    spec = drafted.spec or draft.live_spec(facts)
+    await standby.refuse_twin(console, facts, spec, request.kind)
+    return await standby.findings(console, facts, spec, request.kind, request.left) if drafted.changed else []
+
+
+def _twin(spec: Spec | None) -> list[str]:
+    """Return the other member of a pair. It comes and goes by itself."""
+    return [pair.partner(spec.application.id)] if spec and standby.is_member(spec) else []
+
+
 async def _with_image(console: Console, proposal: Proposal) -> Proposal:
     """Return it with what the image starts, and where it has its code. One answer of the registry has both."""
     application = proposal.spec.application
@@ -202,10 +216,13 @@ async def _removal(console: Console, request: Request, facts: Facts, config: con
     removal = draft.remove(facts)
     if databases.generated(facts.spec):
         await database_users.refuse_removal(console.store, app)
+        await standby.refuse_twin(console, facts, None, request.kind)
+        refuse(await standby.findings(console, facts, None, request.kind))
     refuse(list(ownership.of_removal(await owners.holder(console, facts), request.file, console.settings.environment)))
     kept = [*notes.staying(config), *await secret_checks.staying(console, app), *databases.staying(facts.spec)]
     removal = replace(removal, changes=[*removal.changes, *kept])
-    callers = [each for each in await surroundings.callers(console, app) if each not in request.expected_apps]
+    leaving = (*request.expected_apps, *_twin(facts.spec))
+    callers = [each for each in await surroundings.callers(console, app) if each not in leaving]
     warnings = list(neighbours.still_used(app, callers))
     return Plan(facts=facts, draft=removal, capacity=UNKNOWN, warnings=warnings)
 
@@ -275,8 +292,10 @@ async def _draft(
         _first_host(console, facts, spec, first.left or request.left, holders),
     )
     outdated = bool(databases.generated(spec)) and await database_images.is_outdated(settings, image)
-    drafted = drafting(switches.marked(spec.with_image(image), facts, release, outdated=outdated), host)
-    shown = [each for each in drafted.changes if each.key != f"config.{switches.MARK}"]
+    spec = standby.with_store(spec.with_image(image), settings)
+    drafted = drafting(switches.marked(spec, facts, release, outdated=outdated), host)
+    hidden = [switches.MARK, *([pair.STORE] if _twin(spec) or _twin(facts.spec) else [])]
+    shown = [each for each in drafted.changes if each.key not in (f"config.{name}" for name in hidden)]
     shown = await tree_changes.added(settings, shown, facts.spec, spec)
     lines += new_data.notes(facts, drafted.spec) if request.kind.reads_file and drafted.spec else ()
     return replace(drafted, changes=[*shown, *lines]), {image: lookup, **of_trees}, first, holders

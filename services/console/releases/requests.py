@@ -20,7 +20,7 @@ from services.console.records.documents import LIVE, Job, Journal, Json
 from services.console.records.facts import Facts
 from services.console.records.running import Running
 from services.console.records.watches import PLATFORM
-from services.console.releases import acceptance, canary_plan, databases, draft, previews, switches
+from services.console.releases import acceptance, canary_plan, databases, draft, previews, standby, switches
 from services.console.releases import plan as planning
 from services.console.releases.first_journal import first_journal
 from services.console.releases.plan import Plan
@@ -76,9 +76,9 @@ async def _start(
     if plan.switch.aside and not (may_restore or is_preview):
         raise switches.refusal(app, f"it sets aside {plan.switch.aside}")
     async with previews.joined(console, plan.draft.spec):
-        if request.kind.reads_file and databases.generated(plan.draft.spec):
+        if request.kind.reads_file and plan.draft.spec and databases.generated(plan.draft.spec):
             _check(console, plan)  # a refused database gets no password
-            if await databases.give_password(console, app, by):
+            if await databases.give_passwords(console, plan.draft.spec, by):
                 plan = await planning.make(console, app, request)  # it names the new revision
         if plan.stops and may_stop and plan.facts.running:
             if request.base is not None and not request.base.endswith(plan.mark):
@@ -236,6 +236,7 @@ def _job(console: Console, plan: Plan, request: Request, by: str, job_id: str) -
         canary=plan.canary,
         revisions=drafted.release.get("secrets", {}),
         url=address(console.settings, facts.app, drafted.routes),
+        leaves_pair=standby.leaves(facts.spec, drafted.spec, request.kind),
     )
 
 

@@ -26,6 +26,7 @@ from services.console.rollout.snapshot import Part, Role, Snapshot
 from services.console.rollout.watch import machine as watching
 from services.console.runs import scheduler
 from services.console.runs.run import RELEASE
+from services.console.standby import leaving
 from services.console.webhooks import messages, outbox
 from utopia_lib.model.definition.marathon import run_of
 
@@ -66,6 +67,8 @@ class Applier:
                 return await router.set_routes(console.router, job.app_id, list(dict.fromkeys(hosts)))
             case effects.AskHost(method, host, path, seconds):
                 return await self._hosts.ask(method, host, path, seconds)
+            case effects.LeavePair(gives_up):
+                return await leaving.advance(console, job.app, gives_up=gives_up)
             case effects.Long():
                 begin = self._copied if isinstance(effect, effects.Copy) else self._measured
                 self.work = work = self.work or asyncio.create_task(begin(job, State.of(snapshot.journal)))

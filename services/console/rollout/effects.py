@@ -135,6 +135,13 @@ class AskHost(Effect[Json]):
     seconds: float | None = ASK_SECONDS
 
 
+@dataclass(frozen=True)
+class LeavePair(Effect[str]):
+    """Take the next step of standby/leaving.py. The result is what that waits for, or empty at its end."""
+
+    gives_up: bool = False
+
+
 class Work(NamedTuple):
     """What people have not seen of long work, and its result once it is done."""
 

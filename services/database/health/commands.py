@@ -19,9 +19,9 @@ _LATELY = 10.0  # s. A server that fails deletes its temporary files, so the dis
 _LONGEST_PAUSE = 60.0
 
 
-def watched(serve: Callable[[], None], engine: Engine, folders: Folders) -> None:
+def watched(serve: Callable[[], None], engine: Engine, folders: Folders, probe: Probe | None = None) -> None:
     """Call `serve`, and again whenever a full disk ends it. A first start or an upgrade fails instead."""
-    watch, pause = Watch(_probe(engine), folders), 0.0
+    watch, pause = Watch(probe or _probe(engine), folders), 0.0
     watch.start()
     while True:
         begun = time.monotonic()

@@ -14,7 +14,7 @@ from . import blocking, queries
 from .postgres_session import Session, opened
 from .probe import MEMORY, SLOW, Cause, Probe, RefusedError, Sample
 
-_PROTECTION = MEMORY / "database-full.conf"  # outside the data, so that no backup or move keeps it
+PROTECTION = MEMORY / "database-full.conf"  # outside the data, so that no backup or move keeps it
 _SETTING = "default_transaction_read_only"
 _READ_ONLY, _STARTING = "25006", "57P03"
 _CLIENTS = "FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()"
@@ -53,7 +53,7 @@ class PostgresProbe(Probe):
         with opened() as session:
             (used, settings, most), *slow = session.rows(_SAMPLE)
             blocker = _blocker(session)
-        _include_protection(Path(settings))
+        self._include_protection(Path(settings))
         found = [(queries.without_values(sql, queries.POSTGRES), float(took), time.time()) for sql, took in slow]
         return Sample(int(used), int(most), found, blocker)
 
@@ -80,9 +80,19 @@ class PostgresProbe(Probe):
                 session.rows(sql)
 
     def protect(self, *, full: bool) -> None:
-        is_change = _PROTECTION.exists()
-        _PROTECTION.write_text(f"{_SETTING} = on\n" if full else "", encoding="ascii")
+        is_change = PROTECTION.exists()
+        PROTECTION.write_text(f"{_SETTING} = on\n" if full else "", encoding="ascii")
         if is_change:
+            _reload()
+
+    def _include_protection(self, settings: Path, /) -> None:
+        line, text = f"\ninclude_if_exists = '{PROTECTION}'\n".encode(), settings.read_bytes()
+        if line not in text:
+            with (draft := settings.with_name("pgsql_tmp.conf")).open("wb") as file:  # backups skip this name
+                file.write(text + line)
+                file.flush()
+                os.fsync(file.fileno())
+            draft.replace(settings)
             _reload()
 
 
@@ -101,14 +111,3 @@ def _blocker(session: Session) -> blocking.Blocker | None:
 def _reload() -> None:
     with suppress(FileNotFoundError, ProcessLookupError, IndexError):  # the next server reads the file at its start
         os.kill(int((LIVE / ".s.PGSQL.5432.lock").read_bytes().split()[0]), signal.SIGHUP)
-
-
-def _include_protection(settings: Path) -> None:
-    line, text = f"\ninclude_if_exists = '{_PROTECTION}'\n".encode(), settings.read_bytes()
-    if line not in text:
-        with (draft := settings.with_name("pgsql_tmp.conf")).open("wb") as file:  # backups skip this name
-            file.write(text + line)
-            file.flush()
-            os.fsync(file.fileno())
-        draft.replace(settings)
-        _reload()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from abc import ABC, abstractmethod
 from dataclasses import dataclass, field
 from enum import StrEnum
@@ -43,6 +44,7 @@ class Sample:
     most_connections: int | None = None
     slow: list[tuple[str, float, float]] = field(default_factory=list)
     blocker: Blocker | None = None
+    lag: int | None = None  # bytes that a connected standby lacks
 
 
 class Probe(ABC):
@@ -53,6 +55,11 @@ class Probe(ABC):
 
     def __init__(self, password: str) -> None:
         self._password = password
+        self.due = threading.Event()  # set it to have the next probe at once
+
+    def facts(self) -> dict[str, object]:
+        """Return what the report says besides, without using the server."""
+        return {}
 
     @abstractmethod
     def sample(self) -> Sample:

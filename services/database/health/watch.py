@@ -33,7 +33,7 @@ class Watch:
         self._facts: dict[str, object] = {}
         self._slow: dict[str, tuple[float, float]] = {}
         self._kills, self._measured = 0, -math.inf
-        self._due = threading.Event()
+        self._due = probe.due
         self._prober = threading.Thread(target=self._keep_probing, daemon=True)
 
     def start(self) -> None:
@@ -56,8 +56,9 @@ class Watch:
                     cause, code = Cause.HANGS, ""
                 # A deployment must not take a server that has never started for a working one.
                 spared = cause in (Cause.DISK_FULL, Cause.CONNECTIONS) or (spared and cause == Cause.RECOVERY)
-                if (state := (cause, code, self._facts, self._has_served, now // _EVERY)) != last:
-                    _publish({**self._facts, "cause": cause, "code": code}, spared=spared and self._has_served)
+                facts = self._facts | self._probe.facts()
+                if (state := (cause, code, facts, self._has_served, now // _EVERY)) != last:
+                    _publish({**facts, "cause": cause, "code": code}, spared=spared and self._has_served)
                     if last and last[0] != cause:
                         print(f"Health: {cause.value or 'clients can commit'} {code}".strip(), flush=True)
                     last = state
@@ -108,7 +109,7 @@ class Watch:
         recent = [each for each in self._slow.items() if time.time() - each[1][1] < _SLOW_SECONDS]
         self._slow = dict(sorted(recent, key=lambda each: each[1], reverse=True)[:_SLOW_KEPT])
         slow = [{"query": query, "seconds": seconds, "at": at} for query, (seconds, at) in self._slow.items()]
-        numbers = {"connections": sample.connections, "most_connections": sample.most_connections}
+        numbers = {"connections": sample.connections, "most_connections": sample.most_connections, "lag": sample.lag}
         return {**numbers, "slow": slow, "blocker": sample.blocker and sample.blocker._asdict()}
 
     def _of_memory(self) -> dict[str, object]:

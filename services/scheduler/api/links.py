@@ -15,6 +15,7 @@ from services.scheduler.links.feeds import NotKnownError
 from services.scheduler.secrets import keys
 from services.scheduler.secrets.errors import NoKeyError
 from utopia_lib.messages import links, secret_keys
+from utopia_lib.model.databases import pair
 from utopia_lib.model.definition import labels
 
 _AGENT = web.RequestKey("agent", str)
@@ -62,6 +63,11 @@ async def get(context: Context, _request: web.Request) -> web.StreamResponse:
     feeds, apps = context.core.engine.feeds, context.core.root.apps()
     modes = feeds.modes()
     own = {app_id: app for app_id, app in apps.items() if labels.PROCESS not in app.labels}
+
+    def serves(app_id: str) -> bool:
+        members = (app_id, pair.partner(app_id)) if labels.STANDBY in apps[app_id].labels else (app_id,)
+        return any(x in apps and targets.serving(apps[x], context.core.registry.of(x).values()) for x in members)
+
     return answers.document(
         {
             "closed": sorted(name for name, is_closed in modes.items() if is_closed),
@@ -72,8 +78,7 @@ async def get(context: Context, _request: web.Request) -> web.StreamResponse:
                     "uses": calls.uses(calls.hosts(app, apps)),
                     "callers": app.labels.get(labels.CALLERS, "").split(),
                     "ports": calls.own_ports(app),
-                    "down": bool(calls.own_ports(app) and feeds.directory.calling(app_id))
-                    and not targets.serving(app, context.core.registry.of(app_id).values()),
+                    "down": bool(calls.own_ports(app) and feeds.directory.calling(app_id)) and not serves(app_id),
                 }
                 for app_id, app in own.items()
             },

@@ -21,6 +21,8 @@ from services.scheduler.instances.registry import Change, Registry
 from services.scheduler.links import targets
 from services.scheduler.prober.names import RETRY_SECONDS, Names
 from utopia_lib.messages import links
+from utopia_lib.model.databases import pair
+from utopia_lib.model.definition import labels
 
 
 class Directory:
@@ -106,12 +108,19 @@ class Directory:
         if app_id not in self._targets or clock.monotonic() >= self._targets[app_id][0]:
             app = self.apps().get(app_id)
             serving = targets.serving(app, self.registry.of(app_id).values()) if app else []
-            self._targets[app_id] = clock.monotonic() + RETRY_SECONDS, asyncio.create_task(self._located(app, serving))
+            members = [
+                targets.members(self.apps().get(each), self.registry.of(each).values())
+                for each in ((app_id, pair.partner(app_id)) if app and labels.STANDBY in app.labels else ())
+            ]
+            located = asyncio.create_task(self._located(app, serving, members))
+            self._targets[app_id] = clock.monotonic() + RETRY_SECONDS, located
         return self._targets[app_id][1]
 
-    async def _located(self, app: App | None, serving: list[Instance]) -> links.Target:
-        addresses = {host: await self.address(host) for host in {each.hostname for each in serving}}
-        return targets.target(app, serving, addresses) if app else links.Target()
+    async def _located(self, app: App | None, serving: list[Instance], members: list[list[Instance]]) -> links.Target:
+        hosts = {each.hostname for instances in (serving, *members) for each in instances}
+        addresses = {host: await self.address(host) for host in hosts}
+        found = targets.target(app, serving, addresses) if app else links.Target()
+        return replace(found, pair=targets.pair(members[0], members[1], addresses)) if members else found
 
     def _instance_changed(self, instance: Instance, change: Change) -> None:
         if change is Change.ADDED:
@@ -127,9 +136,10 @@ class Directory:
         self._target_changed(instance.app_id)
 
     def _target_changed(self, app_id: str) -> None:
-        if self._targets.pop(app_id, None):  # otherwise no agent has read it since its last change
-            for agent in self.calling(app_id):
-                self._changed(agent)
+        for each in (app_id, pair.partner(app_id)):
+            if self._targets.pop(each, None):  # otherwise no agent has read it since its last change
+                for agent in self.calling(each):
+                    self._changed(agent)
 
     def _add(self, agent: str, task_id: str, task: links.Task) -> None:
         self._tasks.setdefault(agent, {})[task_id] = task

@@ -25,6 +25,22 @@ def serving(app: App, instances: Collection[Instance]) -> list[Instance]:
     return sorted(healthy or filter(_is_last_resort, ready), key=lambda each: each.id)
 
 
+def members(app: App | None, instances: Collection[Instance]) -> list[Instance]:
+    """Return the instances of a pair's member. One that is being stopped serves until it has handed over."""
+    found = (each for each in instances if each.host_ports and not each.condition.is_terminal)
+    return sorted(found, key=lambda each: each.id) if app and labels.STANDBY in app.labels else []
+
+
+def pair(own: Collection[Instance], other: Collection[Instance], addresses: Mapping[str, str]) -> links.Pair:
+    """Return both members for the agents."""
+
+    def located(instances: Collection[Instance]) -> tuple[links.Instance, ...]:
+        known = (each for each in instances if addresses[each.hostname])
+        return tuple(links.Instance(x.task_id, addresses[x.hostname], _ports(x, x.own_ports, {})) for x in known)
+
+    return links.Pair(located(own), located(other))
+
+
 def target(app: App, instances: Collection[Instance], addresses: Mapping[str, str]) -> links.Target:
     """Return the target with these instances. The ports of the edges stay valid, because callers dial them too."""
     declared, tcp = calls.own_ports(app), calls.edge_ports(app)

@@ -36,6 +36,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         "import": (_import, "replace the data by a dump, and keep the former data"),
         "upgrade": (_upgrade, "change to a newer version, and keep the old data"),
         "password": (_password, "change the password, and restart all applications that use it"),
+        "switch": (_switch, "make its standby the primary"),
         "move": (_move, "stop it, copy its data to another host, and start it there"),
         "remove": (_remove, "delete a database that no application uses, with its data"),
         "build": (_build, "for operators: build an image for all teams"),
@@ -49,7 +50,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         text = "its name, TEAM/NAME or variable; default: the application's only one"
         of[name].add_argument("name", nargs="?", metavar="NAME", help=text)
     of["remove"].add_argument("name", metavar="NAME", help="its name, or TEAM/NAME")
-    for name in ("restore", "accept", "import", "upgrade", "password", "move", "remove"):
+    for name in ("restore", "accept", "import", "upgrade", "password", "switch", "move", "remove"):
         of[name].add_argument("--yes", action="store_true", help="do not ask")
     of["connect"].set_defaults(command=())
     text = "default: the newest; after the loss of the folder or host, the newest saved state"
@@ -70,6 +71,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     of["move"].add_argument("--to", default="", metavar="HOST", help="default: a host with room that is not drained")
     of["move"].add_argument("--plan", action="store_true", help="only show what would happen")
     wait_option(of["move"])
+    text = "without a primary: take the copy on this host, although it may lack rows"
+    of["switch"].add_argument("--force", default="", metavar="HOST", help=text)
     of["build"].add_argument("image", metavar="ENGINE:VERSION", help="such as postgres:15, or postgres:17-from-15")
     of["build"].add_argument("--mirror", default="", metavar="URL", help="of Debian; URL-security must exist, too")
 
@@ -90,8 +93,10 @@ def _list(args: argparse.Namespace, screen: Screen, console: Console) -> int:
 
     found = console.get("/v1/databases", {"team": context.target(args).team})
     screen.json(found)
-    keys = ("app", "title", "state", "host")
-    rows = [(*(each[key] for key in keys), ", ".join(each["users"]) or "none") for each in found["databases"]]
+    rows = [
+        (each["app"], each["title"], each["state"], _hosts(each), ", ".join(each["users"]) or "none")
+        for each in found["databases"]
+    ]
     if not rows:
         screen.line("Found no databases. Add `databases: {DATABASE_URL: postgres}` to utopia.yaml, and deploy.")
         return Exit.OK
@@ -106,10 +111,14 @@ def _list(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     return Exit.OK
 
 
+def _hosts(row: Json) -> str:
+    return str(row.get("health", {}).get("pair", {}).get("text") or row["host"])
+
+
 def _connect(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     from utopia.cli.database import streams
 
-    return streams.connect(args, screen, _running(args, screen, console)["app"])
+    return streams.connect(args, screen, _serving(args, screen, console))
 
 
 def _backup(args: argparse.Namespace, screen: Screen, console: Console) -> int:
@@ -152,7 +161,7 @@ def _export(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     if args.to != "-" and (not path.parent.is_dir() or (path.exists() and not path.is_file())):
         raise UsageError(f"--to {args.to}: expected a file in a folder that exists", "for a pipe, leave out --to")
     try:
-        streams.export(screen, console, _running(args, screen, console)["app"], args.to)
+        streams.export(screen, console, _serving(args, screen, console), args.to)
     except BrokenPipeError:
         return Exit.OUTPUT_LOST
     return Exit.OK
@@ -180,6 +189,12 @@ def _password(args: argparse.Namespace, screen: Screen, console: Console) -> int
     from utopia.cli.database import password
 
     return password.run(screen, console, _running(args, screen, console), asks=not args.yes)
+
+
+def _switch(args: argparse.Namespace, screen: Screen, console: Console) -> int:
+    from utopia.cli.database import switch
+
+    return switch.run(args, screen, console, _running(args, screen, console))
 
 
 def _move(args: argparse.Namespace, screen: Screen, console: Console) -> int:
@@ -220,6 +235,17 @@ def _chosen(args: argparse.Namespace, screen: Screen, console: Console) -> Json:
     row = choice.only(args, console)
     context.aim(args, screen, row["app"], by_file=not (args.app or "/" in (args.name or "")))
     return row
+
+
+def _serving(args: argparse.Namespace, screen: Screen, console: Console) -> str:
+    """Return the application that has the server. Of a pair, a standby could lack rows."""
+    from utopia.cli.database import switch
+
+    row = _running(args, screen, console)
+    if row.get("standby") and not switch.primary_of(row):
+        what, step = f"no primary of {row['app']} is known now", f"try again in 30 s, or: utopia why -a {row['app']}"
+        raise UtopiaError(what, Exit.PROBLEM, next_steps=[step])
+    return str(switch.primary_of(row).get("app", row["app"]))
 
 
 def _running(args: argparse.Namespace, screen: Screen, console: Console) -> Json:

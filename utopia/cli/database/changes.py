@@ -13,7 +13,7 @@ from utopia.client.screen import layout
 from utopia.client.screen.output import Screen
 from utopia_lib.base.errors import DeclinedError, Exit, UsageError, UtopiaError
 from utopia_lib.console.client import Console, app_path
-from utopia_lib.model.databases import server, tags
+from utopia_lib.model.databases import pair, server, tags
 from utopia_lib.model.definition import storing
 from utopia_lib.model.definition.databases import ENGINES, PASSWORD
 
@@ -60,8 +60,9 @@ def remove(args: argparse.Namespace, screen: Screen, console: Console, row: Json
     with screen.about(screen.file, app):
         if row["state"] != "removed" and (status := deployment.start({"do": "remove"})):
             return status
-    if any(each["name"] == PASSWORD for each in console.get(app_path(app, "secrets"))["secrets"]):
-        console.request("PATCH", app_path(app, "secrets"), {"unset": [PASSWORD]})
+    stored = {each["name"] for each in console.get(app_path(app, "secrets"))["secrets"]}
+    if names := sorted(stored & {PASSWORD, pair.STORE_PASSWORD}):
+        console.request("PATCH", app_path(app, "secrets"), {"unset": names})
     rest = ""
     # The database is listed until its current folder is gone, so that one goes last.
     for each in (*found["former"], *sorted(found["folders"], key=lambda each: each["host"] == row["host"])):

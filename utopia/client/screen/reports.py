@@ -106,6 +106,8 @@ def one_app(environment: str, app: Json) -> list[str]:
         f"database {each['app']} is {_of_database(each)}{' (deploying)' if each.get('deploying') else ''}"
         for each in app.get("databases", ())
     ]
+    pairs = (each["pair"] for each in (app.get("database", {}), *app.get("databases", ())) if "pair" in each)
+    lines += [f"members: {each['text']}" for each in pairs]
     if app["deploying"]:
         lines.append("deploying")
     if canary := app.get("canary"):

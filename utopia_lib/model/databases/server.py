@@ -5,12 +5,15 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
+from typing import Any
 
+from utopia_lib.model.databases import pair
 from utopia_lib.model.definition import Application, file_text
 from utopia_lib.model.definition.application import Database
 from utopia_lib.model.definition.database_options import lacking
 from utopia_lib.model.definition.databases import ENGINES, PASSWORD
 from utopia_lib.model.definition.labels import DATABASE as _LABEL
+from utopia_lib.model.definition.labels import STANDBY
 from utopia_lib.model.definition.settings.databases import EXTENSIONS
 
 SHARED = "base"  # the team whose images all teams may use
@@ -34,6 +37,7 @@ class Server:
     extensions: tuple[str, ...] = ()
     sort: str = ""
     evict: bool = True
+    standby: tuple[str, ...] = ()  # the names of the applications that ask for one
 
     @property
     def id(self) -> str:
@@ -61,6 +65,11 @@ class Server:
             sort=wanted.sort or self.sort,
             evict=self.evict if wanted.evict is None else wanted.evict,
         )
+
+    def for_user(self, user: str, wanted: Database) -> Server:
+        """Return it with a standby while any of its users asks for one. `standby: false` overrules the others."""
+        others = set() if wanted.standby is False else set(self.standby) - {user}
+        return replace(self, standby=tuple(sorted(others | ({user} if wanted.standby else set()))))
 
     def file(self, patience: int = 600) -> str:
         """Return its utopia.yaml, without the image. `patience`: the seconds that a deployment waits for its start."""
@@ -93,7 +102,24 @@ class Server:
             "secrets": [PASSWORD],
             "labels": {**self.labels, _LABEL: f"{self.engine}:{self.version}"},
         }
-        return file_text(settings)
+        return file_text(settings | (self._as_member(settings) if self.standby else {}))
+
+    def _as_member(self, settings: dict[str, Any]) -> dict[str, Any]:
+        twin = pair.partner(self.name)
+        return {
+            "ports": {"patroni": pair.API_PORT},
+            "uses": [twin],
+            # It passes for the primary and for a synchronous standby. Patroni restarts the server itself.
+            "health": {
+                **settings["health"],
+                "command": "test -e /dev/shm/database-ready",
+                "every": 2,
+                "failures": 1000,
+            },
+            "config": {**settings["config"], pair.MEMBER: self.name, "MEMBERS": f"{self.name} {twin}"},
+            "secrets": [PASSWORD, pair.STORE_PASSWORD],
+            "labels": {**settings["labels"], STANDBY: " ".join(self.standby)},
+        }
 
 
 def new(user: Application, wanted: Database, release: str) -> Server:
@@ -116,6 +142,7 @@ def of(app: Application) -> Server | None:
         extensions=tuple(each for each in app.config.get("EXTENSIONS", "").split() if each in EXTENSIONS),
         sort=app.config.get("SORT", ""),
         evict=app.config.get("EVICT") != "never",
+        standby=tuple(app.labels.get(STANDBY, "").split()),
     )
 
 

@@ -12,7 +12,8 @@ from utopia_lib.model.definition.databases import ENGINES
 from utopia_lib.model.definition.settings.databases import EXTENSIONS
 from utopia_lib.model.image_name import ImageName
 
-_WITH, _SETTINGS = "-with-", "settings"
+_WITH, _SETTINGS, _STANDBY = "-with-", "settings", "standby"
+_PATRONI = "patroni/trixie"  # with that of bookworm, a thawed primary can overwrite the lock of its successor
 
 
 def of(database: server.Server, former: str = "") -> str:
@@ -22,8 +23,9 @@ def of(database: server.Server, former: str = "") -> str:
 
 def suffix(database: server.Server) -> str:
     """Return the part that follows from its settings."""
-    if database.extensions or database.further or database.sort or not database.evict:
-        return _WITH + ("-".join(database.extensions) or _SETTINGS)
+    parts = [*database.extensions, *([_STANDBY] if database.standby else [])]
+    if parts or database.further or database.sort or not database.evict:
+        return _WITH + ("-".join(parts) or _SETTINGS)
     return ""
 
 
@@ -45,7 +47,7 @@ def packages(engine: str, tag: str) -> list[str]:
         f"{package.format(version=version)}/{known.versions[version]}"
         for version in versions.split("-from-")
         for package in (*known.packages, *(name for each in extensions for name in each.get(version, ())))
-    ]
+    ] + ([_PATRONI] if _STANDBY in more.split("-") else [])
 
 
 def offered() -> list[str]:
@@ -54,6 +56,7 @@ def offered() -> list[str]:
     for name, engine in ENGINES.items():
         for old, new in combinations_with_replacement(engine.versions, 2):
             own = sorted(each for each, versions in EXTENSIONS.items() if name == "postgres" and new in versions)
+            own += [_STANDBY] if name == "postgres" else []
             choices = ("-".join(each) for size in range(len(own) + 1) for each in combinations(own, size))
             plain = f"{name}:{server.tag(name, new, old)}"
             found += [plain, *(plain + _WITH + (each or _SETTINGS) for each in choices)]

@@ -18,6 +18,7 @@ CANARY_HOST = "UTOPIA_CANARY_HOST"  # host names, separated by blanks, that lead
 PREVIEW = "UTOPIA_PREVIEW"  # its name. Such containers are confined, also in an open environment
 PREVIEW_PORT = "UTOPIA_PREVIEW_PORT"  # the parent's `tcp` port, which callers still dial
 DATABASE = "utopia-database"  # ENGINE:VERSION. Its users get the revision of its password that it has itself
+STANDBY = "utopia-database-standby"  # on both members of a pair: the applications that ask for it, separated by blanks
 SETUP = "UTOPIA_SETUP"  # a variable, because other teams can read labels: see container_setup.py
 AUTOSCALE = "UTOPIA_AUTOSCALE"  # only for the console, which finds the processes with `autoscale` by it
 

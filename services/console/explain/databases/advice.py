@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
-from services.console.explain.databases.health import BLOCKED, UNKNOWN, Health
+from dataclasses import replace
+
+from services.console.explain.databases import pairs
+from services.console.explain.databases.health import BLOCKED, NO_PRIMARY, UNKNOWN, Health
 from services.console.explain.databases.report import Blocker
 from services.console.explain.problem import Problem
 from services.console.phrases import count, duration
@@ -19,6 +22,8 @@ def problem(health: Health, *, has_exec: bool, quotes: bool = False) -> Problem:
     """Explain why it is unhealthy. `quotes`: the reader may see its statements."""
     if health.loss:
         return health.loss
+    if health.pair and health.cause == NO_PRIMARY:
+        return pairs.without_primary(health.pair)
     report, lines = health.report, []
     facts = [("error code", report.code)] if report.code else []
     if health.cause == "disk-full":
@@ -31,8 +36,13 @@ def problem(health: Health, *, has_exec: bool, quotes: bool = False) -> Problem:
     if blocker := report.blocker:  # waiting sessions also use up the connections
         facts += _of_blocker(blocker, health.server.team, quotes=quotes)
         if health.cause == BLOCKED:  # otherwise no client can connect to end it
-            steps = _unblocking(health.server, blocker, has_exec=has_exec)
+            steps = _unblocking(_serving(health), blocker, has_exec=has_exec)
     return Problem(text, facts=facts, lines=lines, next=steps)
+
+
+def _serving(health: Health) -> server.Server:
+    """Return the database under the name of the member that serves."""
+    return replace(health.server, name=health.pair.primary.app.partition("/")[2]) if health.pair else health.server
 
 
 def _of_blocker(blocker: Blocker, team: str, *, quotes: bool) -> list[tuple[str, str]]:
@@ -59,7 +69,7 @@ def _unblocking(database: server.Server, blocker: Blocker, *, has_exec: bool) ->
 
 
 def _steps(health: Health, *, has_exec: bool) -> list[str]:
-    name, engine = health.server.id, health.server.engine
+    name, engine = _serving(health).id, health.server.engine
     inside, restart = f"utopia exec -a {name} -- database", f"utopia restart -a {name}"
     logs = f"utopia logs -a {name}    show what the server logs"
     former = [f"{inside} list    show the former data of imports and upgrades"] if health.report.former else []

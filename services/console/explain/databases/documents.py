@@ -6,12 +6,13 @@ import asyncio
 from collections.abc import Collection, Sequence
 
 from services.console.explain import last_known, lost_host, situation
-from services.console.explain.databases import advice, health
+from services.console.explain.databases import advice, health, pairs
 from services.console.explain.databases.health import DOWN, HEALTHY, LOST, UNHEALTHY, UNKNOWN, Health
 from services.console.platform.context import Console
 from services.console.records import databases, recent, specs
 from services.console.records.documents import Json
-from utopia_lib.model.definition.labels import DATABASE
+from utopia_lib.model.databases import pair
+from utopia_lib.model.definition.labels import DATABASE, STANDBY
 
 Around = tuple[Health | None, list[Health]]
 
@@ -21,6 +22,7 @@ def summary(found: Health) -> Json:
     report = found.report
     numbers = {key: getattr(report, key) for key in ("bytes", "free", "connections", "most_connections")}
     numbers |= {"next": list(found.loss.next)} if found.loss else {}
+    numbers |= {"pair": found.pair.document()} if found.pair else {}
     return {"state": found.state, "cause": found.cause, "text": found.text, "probed": not report.outdated, **numbers}
 
 
@@ -45,7 +47,7 @@ def in_state(state: Json, known: Around) -> Json:
     if used:
         state = state | {"databases": [_used(each) for each in used]}
         state = last_known.in_row(state, [late for each in used for late in each.late])
-    if own and own.text:
+    if own and own.text and not own.pair:
         shown = {"state": f"{'not healthy' if own.cause else UNKNOWN}: {own.text}"}
         state = state | {"instances_list": [x | shown if x["state"] == HEALTHY else x for x in state["instances_list"]]}
     return _in_row(state, own)
@@ -60,6 +62,10 @@ def _used(found: Health) -> Json:
 def _in_row(row: Json, found: Health | None) -> Json:
     if found is None:
         return row
+    if found.pair:  # its own instance may be the standby
+        problem = found.text if found.cause else "" if row["deploying"] else found.pair.lack or found.kill
+        healthy = row["instances"] if found.state == HEALTHY else 0
+        return last_known.in_row(row, found.late) | {"database": summary(found), "healthy": healthy, "problem": problem}
     problem = (found.text if found.cause not in ("", DOWN) else "") or row["problem"] or found.kill
     return last_known.in_row(row, found.late) | {
         "database": summary(found),
@@ -73,6 +79,7 @@ async def reminders(console: Console, name: str) -> list[str]:
     own, used = await around(console, name)
     doubts = [f"{each.text} Next: {each.next[0]}" for each in advice.doubts(own)] if own else []
     losses = [each.loss for each in (own, *used) if each and each.loss]
+    losses += [pairs.without_standby(each.pair) for each in used if each.pair and each.pair.lack]
     if own is None and (app := await situation.observed(console, name)).wanted:
         losses += filter(None, [await lost_host.problem(console, app)])
     return [*doubts, *(f"{each.text} Next: {'. Or: '.join(map(_in_line, each.next))}" for each in losses)]
@@ -99,9 +106,13 @@ def in_explanation(console: Console, explanation: Json, known: Around, team: str
         title += f", {own.kill}"
     problems = [advice.problem(each, has_exec=console.settings.exec, quotes=each.server.team == team) for each in sick]
     problems += advice.kill(own) if own else []
+    if own and own.pair and own.pair.lack:
+        title = title if own.text else own.pair.text
+        problems.append(pairs.without_standby(own.pair))
     risks = [risk for each in used for risk in advice.kill(each)]
     risks += [risk for each in used if each.state == UNKNOWN for risk in advice.doubts(each)]
     risks += advice.doubts(own) if own else []
+    risks += [pairs.without_standby(each.pair) for each in used if each.pair and each.pair.lack]
     replaced = [[f"utopia why -a {each.server.id}"] for each in sick]
     return explanation | {
         "title": title,
@@ -114,5 +125,6 @@ async def around(console: Console, name: str) -> Around:
     """Return the health of an application as a database, and that of the databases that it uses."""
     app, releases = await asyncio.gather(situation.existing(console, name), recent.read(console, name))
     spec = await specs.live(console, app, situation.live_release(app, releases))
-    known = await health.named(console, {name, *spec.uses})
+    own = {pair.partner(name)} if STANDBY in app.labels else set()
+    known = await health.named(console, {name, *spec.uses} - own)
     return known.pop(name, None), [known[each] for each in sorted(known)]

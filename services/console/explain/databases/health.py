@@ -5,10 +5,10 @@ from __future__ import annotations
 import asyncio
 from collections import defaultdict
 from collections.abc import Awaitable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from services.console.explain import last_known, lost_data, lost_host
-from services.console.explain.databases import asking
+from services.console.explain.databases import asking, pairs
 from services.console.explain.databases.report import Report
 from services.console.explain.problem import Problem
 from services.console.phrases import duration, short_duration
@@ -18,11 +18,12 @@ from services.console.platform.marathon import App
 from services.console.records import specs
 from services.console.records.documents import Json
 from services.console.records.progress import serves
-from utopia_lib.model.databases import server
-from utopia_lib.model.definition.labels import DATABASE
+from utopia_lib.model.databases import pair, server
+from utopia_lib.model.definition.labels import DATABASE, STANDBY
 
 HEALTHY, UNHEALTHY, UNKNOWN, STOPPED = "healthy", "unhealthy", "unknown", "stopped"
 LOST, DOWN, BLOCKED = "lost", "down", "blocked"  # the causes that no probe reports as its `cause`
+NO_PRIMARY = "no-primary"
 OLDEST = 30.0  # s of a report that describes the present
 _LEAST_FREE = 32 << 20  # as in the image
 _KILL_SECONDS, _BRIEF = 300, 0.7
@@ -53,6 +54,7 @@ class Health:
     cause: str = ""
     text: str = ""
     loss: Problem | None = None  # of its folder or its host, with the way back
+    pair: pairs.Pair | None = None  # then `app`, `host` and `report` are those of the primary
 
     @property
     def kill(self) -> str:
@@ -77,13 +79,51 @@ async def of(
 
     `brief`: for a list of all. `hurried`: for a page with that list.
     """
-    labelled = (app for app in apps if app and DATABASE in app.labels)
-    found = [(app, own) for app in labelled if (own := server.of(specs.unrecorded(app).application))]
+    labelled = {app.id: app for app in apps if app and DATABASE in app.labels}
+    others = {pair.partner(app.id) for app in labelled.values() if STANDBY in app.labels} - labelled.keys()
+    partners = [x for x in await asyncio.gather(*(marathon_lists.app(console, each) for each in others)) if x]
+    found = [(x, own) for x in (*labelled.values(), *partners) if (own := server.of(specs.unrecorded(x).application))]
     if not found:
         return {}
     reports = asyncio.ensure_future(_reports(console, [app for app, _ in found], hurried=hurried))  # noqa: RUF006 - each one awaits it
     judged = await asyncio.gather(*(_of_one(console, *each, reports, brief=brief, hurried=hurried) for each in found))
-    return {each.app.id.strip("/"): each for each in judged}
+    members = {each.app.id: each for each in judged if each.server.standby and each.app.wanted}
+    return {
+        each.app.id.strip("/"): _of_pair(each, members.get(pair.partner(each.app.id)))
+        if each.app.id in members
+        else each
+        for each in judged
+        if each.app.id in labelled
+    }
+
+
+async def serving(console: Console, name: str) -> str:
+    """Return the application that takes the writes to TEAM/NAME: itself, or its twin. Raise AwayError."""
+    app = await marathon_lists.app(console, f"/{name}")
+    found = (await of(console, [app], brief=True)).get(name) if app and STANDBY in app.labels else None
+    return found.app.id[1:] if found else name
+
+
+def _of_pair(own: Health, other: Health | None) -> Health:
+    """Return the health of the primary, whichever member that is."""
+    both = [own, *filter(None, [other])]
+    primaries = [each for each in both if each.report.role == pairs.PRIMARY and not each.loss]
+    if primaries:  # for a moment, a former one may not know of its successor
+        both.sort(key=lambda each: -(each.report.timeline or 0) - 1 if each in primaries else 0)
+    members = [*map(_as_member, both), pairs.Member(pair.partner(own.server.id))]
+    found = pairs.Pair(members[0], members[1], both[0].report.lag)
+    if primaries:
+        return replace(both[0], server=own.server, pair=found)
+    unknown = next((each for each in both if each.state == UNKNOWN), None)
+    state = (UNKNOWN, "", unknown.text) if unknown else (UNHEALTHY, NO_PRIMARY, "it has no primary")
+    return Health(own.app, own.server, own.host, own.report, *state, pair=found)
+
+
+def _as_member(found: Health) -> pairs.Member:
+    trouble = found.text if found.loss or found.state == UNKNOWN else f"the copy on {found.host} starts or reconnects"
+    if not (found.loss or any(each.running for each in found.app.instances)):
+        trouble = f"the member on {found.host} does not run"
+    return pairs.Member(found.server.id, found.host, "" if found.loss else found.report.role, trouble)
 
 
 async def _of_one(

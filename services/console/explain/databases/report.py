@@ -43,6 +43,9 @@ class Report:
     free: float | None = None
     connections: float | None = None
     most_connections: float | None = None
+    role: str = ""  # of a pair's member
+    timeline: float | None = None
+    lag: float | None = None
     former: tuple[str, ...] = ()
     slow: tuple[Json, ...] = ()
     blocker: Blocker | None = None
@@ -58,13 +61,14 @@ def parse(answer: Json) -> Report:
         return replace(base, outdated="image")
     try:
         given, now = orjson.loads(answer["report"]), answer["now"]
-        keys = ("bytes", "connections", "most_connections")
+        keys = ("bytes", "connections", "most_connections", "timeline", "lag")
         numbers: Json = {key: _number(given[key]) for key in keys if given.get(key) is not None}
         return replace(
             base,
             age=abs(now - _number(given["at"])),
             cause=_word(given["cause"]),
             code=_word(given["code"]),
+            role=_word(given.get("role", "")),
             killed_ago=max(0, now - _number(given["killed_at"])) if "killed_at" in given else None,
             former=tuple(filter(_FOLDER.fullmatch, given.get("former", ())[:_MOST])),
             slow=tuple(_slow(each, now) for each in given.get("slow", ())[:_MOST]),

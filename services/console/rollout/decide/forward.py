@@ -13,7 +13,7 @@ from services.console.records.failures import LISTEN
 from services.console.records.progress import Failed
 from services.console.releases import ends
 from services.console.rollout import effects, questions
-from services.console.rollout.decide import back, canary, ending, parts, removal, stalled
+from services.console.rollout.decide import alone, back, canary, ending, parts, removal, stalled
 from services.console.rollout.decide.turn import Turn
 
 PROBES = 3  # of 10 s each through the edges, before a healthy release counts as unreachable
@@ -26,6 +26,9 @@ def start(turn: Turn) -> None:
         ending.end(turn, documents.STOPPED, ends.stopped(job))
     elif turn.main.version != job.base:
         ending.refuse(turn, f"{job.app} was changed in the meantime", "", "run the command again")
+    elif awaited := alone.awaited(turn):
+        if turn.waited("pair") > alone.SECONDS:
+            ending.refuse(turn, f"the standby of {job.app} did not leave in time", awaited, f"utopia why -a {job.app}")
     elif job.canary:
         _check_page(turn)
         canary.enter(turn)

@@ -22,7 +22,7 @@ from services.console.records.documents import Job
 from services.console.records.progress import DRAIN_SECONDS
 from services.console.releases import ends
 from services.console.rollout import effects, questions
-from services.console.rollout.decide import ending, parts
+from services.console.rollout.decide import alone, ending, parts
 from services.console.rollout.decide.turn import Turn
 from services.console.rollout.effects import AskHost
 from services.console.runs.run import WAITING
@@ -102,6 +102,9 @@ def hold(turn: Turn) -> None:
     """Hold the folder, and wait for the runs on it."""
     job = turn.job
     _check_unchanged(turn)
+    if awaited := alone.awaited(turn):
+        _wait(turn, alone.SECONDS, f"the standby has not left ({awaited})")
+        return
     turn.do(hold_request(job))
     # A run that starts from now on fails at the hold. So this list has all that can still write.
     runs = turn.get(questions.ActiveRuns()) if hold_request(job).host == job.source else []

@@ -19,6 +19,7 @@ _ONLY_FOR = {
     "further": ("postgres", "mariadb"),
     "extensions": ("postgres",),
     "sort": ("postgres",),
+    "standby": ("postgres",),
     "evict": ("redis",),
 }
 

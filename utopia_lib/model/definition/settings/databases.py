@@ -185,3 +185,10 @@ class Database:
         "Whether a full Redis deletes keys that have an expiry, as a cache should. Otherwise it rejects writes. "
         "Default: its present choice, at first `false`",
     )
+    standby: bool | None = setting(
+        values.yes,
+        None,
+        "For PostgreSQL: keep a synchronous copy on another host, which takes over by itself. Default: only while "
+        "another application that shares the database asks for it",
+        since=(0, 7),
+    )

@@ -1,0 +1,1 @@
+"""Keep the second member of each database with a standby. Patroni elects the primary."""
