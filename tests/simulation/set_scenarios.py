@@ -6,6 +6,7 @@ import itertools
 from functools import partial
 
 from services.console.records import steps
+from services.console.sets import order
 from simulation.cluster.daemons import CONSOLES
 from simulation.scenarios import scenario, succeeds, until
 from simulation.stored import SETS
@@ -40,7 +41,7 @@ async def set_outlives_its_client_and_each_leader(world):
 
 @scenario
 async def set_ends_at_a_verdict_a_stop_or_a_canary(world):
-    later = deployment(API, "good")
+    later = deployment(API, "good", uses=["cart"])
     sent = await _send(world, deployment(CART, "late-2", update={"watch": "30s"}), later, verdict=True)
     await _ends(world, sent, 21, "failed", "not started")
     for by_id in (False, True):
@@ -57,16 +58,50 @@ async def set_ends_at_a_verdict_a_stop_or_a_canary(world):
 @scenario
 async def set_never_overwrites_a_newer_change(world):
     sent = await _send(
-        world, deployment(API, "good", update={"watch": "20s"}), deployment(CART, "good-2"), verdict=True
+        world, deployment(API, "good", update={"watch": "20s"}), deployment(CART, "good-2", uses=["api"]), verdict=True
     )
     await succeeds(world.ana.deploy(CART, "good-3"))
     await _ends(world, sent, 3, "deployed", "failed")
     slow = deployment(API, "good-4", update={"watch": "45s"})  # longer than a place lasts
-    first = await _send(world, slow, deployment(CART, "good-4"), verdict=True, wait=600)
+    first = await _send(world, slow, deployment(CART, "good-4", uses=["api"]), verdict=True, wait=600)
     await asyncio.sleep(1)
     await _ends(world, await _send(world, deployment(CART, "good-5"), wait=600), 0, "deployed")
     await _ends(world, first, 0, "deployed", "deployed")
     assert "good-5" in world.stored.definitions(CART)[CART].image
+
+
+def _workers(*tags, **settings):
+    return [deployment(f"shop/w{at}", tag, instances=1, memory=32, **settings) for at, tag in enumerate(tags)]
+
+
+@scenario
+async def independent_members_and_their_watches_overlap(world):
+    began, count = world.loop.now, order.AT_ONCE + 2
+    sent = await _send(world, *_workers(*["good"] * count, update={"watch": "60s"}), verdict=True)
+    await _ends(world, sent, 0, *["deployed"] * count)
+    last = max(world.ledger.of(f"shop/w{at}")[0].ended for at in range(count))
+    assert last + 59 < world.loop.now < began + 120
+
+
+@scenario
+async def set_starts_nothing_after_a_failure_and_finishes_the_rest(world):
+    for app in ("w0", "w2"):  # each crash hides that the member has started
+        world.faults.at(rf"< zookeeper .*shop:{app}/receipts/", lambda message: world.faults.crash(message.client, 2))
+    slow, _, _ = _workers("good", "", "", update={"watch": "45s"})
+    _, waits, _ = _workers("", "good", "", uses=["w0"])
+    _, _, sick = _workers("", "", "sick")
+    sent = await _send(world, slow, waits, sick, verdict=True)
+    await _ends(world, sent, 21, "deployed", "not started", "failed")
+    assert len(world.faults.past) == 2
+
+
+@scenario
+async def stop_reaches_all_members_that_run(world):
+    sent = await _send(world, *_workers("sick", "sick"), deployment(API, "good", uses=["w1"]))
+    await until(lambda: world.ledger.active("shop/w0") and world.ledger.active("shop/w1"))
+    await world.ana.stop_set()
+    await _ends(world, sent, 21, "failed", "failed", "not started")
+    assert [world.ledger.of(f"shop/w{at}")[0].end["stopped"] for at in (0, 1)] == ["ana", "ana"]
 
 
 @scenario
@@ -96,7 +131,7 @@ async def database_stays_for_accepted_deployments(world):
     await until(lambda: not world.ledger.active(CART))
     for app in (CART, DATABASE):
         await succeeds(world.ana.change(app, "remove"))
-    sent = await _send(world, deployment(API, "good"), deployment(CART, "good-4", **_DB))
+    sent = await _send(world, deployment(API, "good"), deployment(CART, "good-4", uses=["api"], **_DB))
     await is_kept()
     await _ends(world, sent, 0, "deployed", "deployed", "deployed")
 

@@ -71,7 +71,7 @@ async def _states(request: web.Request, found: Set) -> AsyncGenerator[Json, None
 
 
 async def stop(request: web.Request) -> web.Response:
-    """Stop a set: its deployment in progress is rolled back, and no other one starts."""
+    """Stop a set: its deployments in progress are rolled back, and no other one starts."""
     found = await _found(request)
     with audited(request, "stop set", set=found.id):
         for each in found.members:

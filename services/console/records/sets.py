@@ -25,7 +25,11 @@ FAILED, CONTINUES, UNKNOWN = "failed", "continues", "unknown"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Member(HasKind):
-    """One release of a set. `id` is that of its job, and is chosen in advance, so it starts at most once."""
+    """One release of a set. `id` is that of its job, and is chosen in advance, so it starts at most once.
+
+    `after`: the places of the members that it waits for. None: it waits for all before it, and runs alone.
+    `since`: when it got its turn. That is stored before its start, so a later leader knows which members to observe.
+    """
 
     app: str
     do: str
@@ -36,6 +40,24 @@ class Member(HasKind):
     result: str = NOT_STARTED
     started: bool = False
     release: int = 0
+    after: list[int] | None = None
+    since: float = 0.0
+    end: Json | None = None  # as in the set, if it did not succeed
+
+    @property
+    def is_over(self) -> bool:
+        """Return whether it has its last result."""
+        return self.result not in (NOT_STARTED, RUNNING, WATCHED)
+
+    @property
+    def has_turn(self) -> bool:
+        """Return whether it may start, runs, or is watched."""
+        return not self.is_over and bool(self.since or self.result != NOT_STARTED)
+
+    @property
+    def is_busy(self) -> bool:
+        """Return whether it may start, or runs."""
+        return self.has_turn and self.result != WATCHED
 
     @property
     def team(self) -> str:
@@ -54,23 +76,37 @@ class Set:
     source: str = ""  # the client's address, for the audit
     digest: str = ""  # of the request, to recognise its repetition
     wait: float = 0.0  # seconds for which each member waits for other deployments
-    verdict: bool = False  # each member must pass its watch before the next one starts
-    since: float = 0.0  # the present member has its turn
-    waiting: str = ""  # why that does not start
+    verdict: bool = False  # each member must pass its watch before those that wait for it start
+    waiting: str = ""  # why a member that has its turn does not start
     stopped_by: str = ""
     end: Json | None = None
     may_restore: bool = False  # its author may set aside writes of a database
     password: str = ""  # the database that gets a new one. The other members are its users
-    failure: Json | None = None  # of a user; it becomes the `end` when all others have had their turn
+    failure: Json | None = None  # of a member; it becomes the `end` when no other one is pending
+
+    @property
+    def is_renewing(self) -> bool:
+        """Return whether a database has its new password. Then the set must go on, or users stay locked out."""
+        return bool(self.password) and self.members[0].result in GOOD
+
+    @property
+    def is_halted(self) -> bool:
+        """Return whether it starts nothing new."""
+        return bool(self.failure) and not self.is_renewing
+
+    @property
+    def present(self) -> list[Member]:
+        """Return the members that have their turn."""
+        return [] if self.end else [each for each in self.members if each.has_turn]
 
     @property
     def pending(self) -> list[Member]:
-        """Return the present member and those after it."""
-        return [] if self.end else [each for each in self.members if each.result not in (*GOOD, FAILED)]
+        """Return the present members, and those that will have a turn."""
+        return self.present if self.end or self.is_halted else [each for each in self.members if not each.is_over]
 
     def document(self) -> Json:
         """Return it for the API."""
-        shown = ("app", "do", "id", "user", "result", "started", "release")
+        shown = ("app", "do", "id", "user", "result", "started", "release", "end")
         members = [{name: getattr(each, name) for name in shown} for each in self.members]
         own = {name: getattr(self, name) for name in ("id", "by", "at", "waiting", "stopped_by", "end")}
         return {**own, "members": members}
@@ -140,7 +176,7 @@ async def save(store: Store, changed: Set, revision: int) -> bool:
 
 
 async def stop(store: Store, name: str, by: str) -> None:
-    """Ask the leader to stop the present member, and to start no other."""
+    """Ask the leader to stop the present members, and to start no other."""
     while found := await read_open(store, name):
         if found[0].end or found[0].stopped_by or await save(store, replace(found[0], stopped_by=by), found[1]):
             return

@@ -18,7 +18,7 @@ from services.console.records.sets import Member, Set
 from services.console.releases import plan as planning
 from services.console.releases import requests
 from services.console.releases.plan import Plan
-from services.console.sets import password, restore
+from services.console.sets import order, password, restore
 from services.console.sets.wanted import MOST_MEMBERS, Entry, Wanted
 from utopia_lib.model.databases import tags
 from utopia_lib.model.definition import Application, sets, storing
@@ -41,9 +41,13 @@ async def accept(
                 raise
         else:
             now, members = time.time(), [member for member, _ in listed]
-            new = Set(id=name, by=by, at=now, since=now, members=members, source=source, digest=digest)
+            new = Set(id=name, by=by, at=now, members=members, source=source, digest=digest)
             new = replace(
-                new, wait=wanted.wait, verdict=wanted.verdict, password=wanted.password, may_restore=may_restore
+                order.with_turns(new, now),
+                wait=wanted.wait,
+                verdict=wanted.verdict,
+                password=wanted.password,
+                may_restore=may_restore,
             )
             if await record.create(store, new, {member.id: request for member, request in listed}):
                 return new
@@ -60,7 +64,7 @@ async def _listed(console: Console, wanted: Wanted, by: str) -> list[tuple[Membe
         return await password.listed(console, wanted.password)
     if wanted.members[0].request.kind.restores:
         return await restore.listed(console, wanted.members[0])
-    plans = await _plans(console, wanted)
+    plans, left = await _plans(console, wanted)
     apps = {app: plan.draft.spec.application for app, plan in plans.items() if plan.draft.spec}
     if lines := [*sets.conflicts(apps, console.settings.domain), *_database_conflicts(apps, plans)]:
         raise unchanged("members of the set contradict each other", 422, "change one of each pair", lines=lines)
@@ -71,7 +75,8 @@ async def _listed(console: Console, wanted: Wanted, by: str) -> list[tuple[Membe
         raise unchanged(
             f"the request for {large[0]} exceeds {MOST_BYTES // 1024} KiB", 413, "move files into the image"
         )
-    return listed
+    members = await order.ordered(console, [member for member, _ in listed], plans, left)
+    return [(member, request) for member, (_, request) in zip(members, listed, strict=True)]
 
 
 def _check_others(others: list[Set], wanted: Wanted, by: str) -> None:
@@ -89,8 +94,11 @@ def _check_others(others: list[Set], wanted: Wanted, by: str) -> None:
                 raise unchanged(what, 409, *steps, status=Exit.IN_PROGRESS)
 
 
-async def _plans(console: Console, wanted: Wanted) -> dict[str, Plan]:
-    """Plan each member with the capacity and quota that those before it leave. Raise one error for all."""
+async def _plans(console: Console, wanted: Wanted) -> tuple[dict[str, Plan], Json]:
+    """Plan each member with the capacity and quota that those before it leave, and return the rest too.
+
+    Raise one error for all.
+    """
     plans: dict[str, Plan] = {}
     errors: dict[str, ConsoleError] = {}
     left: Json = {}
@@ -117,7 +125,7 @@ async def _plans(console: Console, wanted: Wanted) -> dict[str, Plan]:
         more = {"errors": {app: each.document()["error"] for app, each in errors.items()}}
         step = "utopia plan --all    shows the details"
         raise unchanged("the set has errors", first.http, step, status=Exit(first.status), lines=lines, more=more)
-    return plans
+    return plans, left
 
 
 def _check(console: Console, wanted: Wanted, plan: Plan) -> None:

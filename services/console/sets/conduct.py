@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import logging
 import time
-from dataclasses import replace
 
 from services.console import audit
 from services.console.errors import AwayError
@@ -14,13 +13,13 @@ from services.console.platform.context import Console
 from services.console.records import running
 from services.console.records import sets as record
 from services.console.records.sets import Set
-from services.console.sets import members
-from services.console.sets.decide import Effect, decide, is_renewing
+from services.console.sets import decide, members
+from services.console.sets.decide import Effect
 
 log = logging.getLogger(__name__)
 
 LIST_SECONDS = 30.0  # between checks for sets, unless ZooKeeper reports one
-LOOK_SECONDS = 2.0  # between checks of one set, unless ZooKeeper reports a change of it or of its member's lock
+LOOK_SECONDS = 2.0  # between checks of one set, unless ZooKeeper reports a change of it or of a member's lock
 
 
 async def run(console: Console) -> None:
@@ -55,9 +54,10 @@ async def _conduct(console: Console, name: str) -> None:
             if found.end or await record.read_ended(store, name):
                 await record.close(store, found)
                 continue
-            changes = [await record.next_change(store, name), await running.next_change(store, found.pending[0].app)]
-            if not await _advance(console, found, revision):
-                await asyncio.wait(changes, timeout=LOOK_SECONDS, return_when=asyncio.FIRST_COMPLETED)
+            change = await record.next_change(store, name)
+            locks = [await running.next_change(store, each.app) for each in found.present]
+            if not await _advance(console, found, revision, change):
+                await asyncio.wait([change, *locks], timeout=LOOK_SECONDS, return_when=asyncio.FIRST_COMPLETED)
         except AwayError as error:
             log.warning("the set %s waits: %s", name, error)
             await asyncio.sleep(LOOK_SECONDS)
@@ -66,18 +66,38 @@ async def _conduct(console: Console, name: str) -> None:
             await asyncio.sleep(LIST_SECONDS)
 
 
-async def _advance(console: Console, found: Set, revision: int) -> bool:
-    """Take one step, and return whether the next one can follow at once."""
-    after = decide(found, await members.observe(console, found))
-    if after is Effect.START:
-        after = decide(found, await members.start(console, found))
-    if after is Effect.STOP:
-        await members.stop(console, found)
-    if isinstance(after, Effect) or after == found:
+async def _advance(console: Console, found: Set, revision: int, change: asyncio.Future[None]) -> bool:
+    """Take one step for each present member, and return whether the next ones can follow at once."""
+    if (mark := await recovery.restored(console)) and found.at < mark.at:
+        return await _store(console, found, decide.restored(found, mark.backup or "without a name"), revision)
+    after, seen, due = found, {}, []
+    ahead = await members.hold_places(console, found)
+    for member in found.present:
+        seen[member.id] = await members.observe(console, found, member, ahead)
+        if isinstance(step := decide.decide(after, member, seen[member.id]), Set):
+            after = step
+        else:
+            due.append(member)
+    try:
+        # Only now, so that nothing starts after a failure. One by one, so that each plan sees the earlier starts.
+        for member in due:
+            if change.done():  # it may have been stopped
+                break
+            if (step := decide.decide(after, member, seen[member.id])) is Effect.START:
+                seen[member.id] = await members.start(console, found, member)
+                step = decide.decide(after, member, seen[member.id])
+            if step is Effect.STOP:
+                await members.stop(console, found, member)
+            after = step if isinstance(step, Set) else after
+    except AwayError:  # a start that gets no answer must not hide the results of the others
+        await _store(console, found, decide.moved_on(found, after, seen, time.time()), revision)
+        raise
+    return await _store(console, found, decide.moved_on(found, after, seen, time.time()), revision)
+
+
+async def _store(console: Console, found: Set, after: Set, revision: int) -> bool:
+    if after == found:
         return False
-    if is_renewing(after) and not is_renewing(found):
-        for user in after.pending:  # all are locked out now. One that does not start is tried again in its turn
-            await members.start(console, replace(after, members=[user]))
     if await record.save(console.store, after, revision):
         if after.end:
             audit.record(found.by, "set", f"ended with status {after.end['status']}", set=found.id)

@@ -1,19 +1,19 @@
-"""Observe, start and stop the present member of a set. All functions raise AwayError."""
+"""Observe, start and stop the members of a set. All functions raise AwayError."""
 
 from __future__ import annotations
 
 import time
+from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
 
 from services.console import audit, defects
 from services.console.data import move_plan
 from services.console.errors import AwayError, ConsoleError, Exit, unchanged
-from services.console.platform import recovery
 from services.console.platform.context import Console
 from services.console.records import history, running, turns, watches
 from services.console.records import sets as record
-from services.console.records.sets import Set
+from services.console.records.sets import Member, Set
 from services.console.releases import databases, requests, stream
 from services.console.releases.request import Request
 from services.console.rules.finding import refuse
@@ -22,12 +22,9 @@ from services.console.sets.decide import Snapshot
 from utopia_lib.model.definition import storing
 
 
-async def observe(console: Console, found: Set) -> Snapshot:
-    """Return the snapshot. This renews the places of the members that wait, as their client did."""
-    store, member, now = console.store, found.pending[0], time.time()
-    if (mark := await recovery.restored(console)) and found.at < mark.at:
-        return Snapshot(now=now, restored=mark.backup or "without a name")
-    ahead = await _hold_places(console, found)
+async def observe(console: Console, found: Set, member: Member, ahead: Mapping[str, str]) -> Snapshot:
+    """Return the snapshot. `ahead`: from `hold_places`."""
+    store, now = console.store, time.time()
     if member.result == record.WATCHED:
         if await watches.read(store, member.app, member.release):
             return Snapshot(now=now, watched=True)
@@ -42,8 +39,8 @@ async def observe(console: Console, found: Set) -> Snapshot:
     return Snapshot(now=now, obstacle=ahead.get(member.user or member.app, ""))
 
 
-async def _hold_places(console: Console, found: Set) -> dict[str, str]:
-    """Return who is ahead, by application."""
+async def hold_places(console: Console, found: Set) -> dict[str, str]:
+    """Renew the places of the members that wait, as their client did. Return who is ahead, by application."""
     texts = {}
     for each in found.pending:
         if each.ticket and each.result == record.NOT_STARTED:
@@ -61,25 +58,25 @@ async def _hold_places(console: Console, found: Set) -> dict[str, str]:
 
 async def leave_places(console: Console, before: Set, after: Set) -> None:
     """Give up the places that are no longer needed. After a crash, they expire."""
-    for old, new in zip(before.members, after.members, strict=True):
-        if old.ticket and old.result == record.NOT_STARTED and (after.end or new.result != old.result):
+    waiting = {each.id for each in after.pending if each.result == record.NOT_STARTED}
+    for old in before.pending:
+        if old.ticket and old.result == record.NOT_STARTED and old.id not in waiting:
             await turns.leave(console.store, old.app, old.ticket, before.by, time.time())
 
 
-async def start(console: Console, found: Set) -> Snapshot:
+async def start(console: Console, found: Set, member: Member) -> Snapshot:
     """Start the member unless it has started, and return what that has shown."""
-    member = found.pending[0]
     note = partial(audit.record, found.by, member.do, source=found.source, app=member.app, set=found.id)
     try:
-        if (request := await _request(console, found)) is None:
+        if (request := await _request(console, found, member)) is None:
             return Snapshot(now=time.time(), unchanged=0)
         note = partial(note, **move_plan.audited(request))
-        plan, started = await _launch(console, found, request)
+        plan, started = await _launch(console, found, member, request)
     except AwayError:
         raise
     except Exception as raised:  # also a defect must end the set
         error = raised if isinstance(raised, ConsoleError) else defects.defect(raised, f"the set {found.id}")
-        if (seen := await observe(console, found)).release is not None:
+        if (seen := await observe(console, found, member, {})).release is not None:
             return seen
         # Only the request of a database is made again; any other stays stale.
         if error.status == Exit.IN_PROGRESS or (error.more.get("stale") and member.user):
@@ -99,8 +96,7 @@ async def start(console: Console, found: Set) -> Snapshot:
     return Snapshot(now=time.time(), unchanged=release, watched=bool(plan["watch"]))
 
 
-async def _launch(console: Console, found: Set, request: Request) -> requests.Started:
-    member = found.pending[0]
+async def _launch(console: Console, found: Set, member: Member, request: Request) -> requests.Started:
     if member.kind.restores:
         return await restore.start(console, member, request, found.by)
     if member.app == found.password:
@@ -110,9 +106,8 @@ async def _launch(console: Console, found: Set, request: Request) -> requests.St
     )
 
 
-async def _request(console: Console, found: Set) -> Request | None:
+async def _request(console: Console, found: Set, member: Member) -> Request | None:
     """Return the request, or None for a database that needs none. Raise ConsoleError."""
-    member = found.pending[0]
     stored = await record.request(console.store, found, member)
     if stored is None:
         raise unchanged(f"the request for {member.app} was not stored in time", 503, "run the same command again")
@@ -127,9 +122,8 @@ async def _request(console: Console, found: Set) -> Request | None:
     return request
 
 
-async def stop(console: Console, found: Set) -> None:
+async def stop(console: Console, found: Set, member: Member) -> None:
     """Stop the member's deployment, and no other."""
-    member = found.pending[0]
     active = await running.read(console.store, member.app)
     if active and active.job.id == member.id and not active.job.stopped_by:
         await running.stop(console.store, active, found.stopped_by)

@@ -61,6 +61,31 @@ def test_a_failure_stops_the_set_and_the_same_command_continues(lab, utopia):
     assert "will fail" not in shown
 
 
+def test_independent_members_finish_after_a_failure_and_all_are_reported(lab, utopia):
+    write("d")
+    write("e")
+    write("f")
+    write("g", uses="[set-f]")
+    broken = failing("TASK_FAILED", MISSING_IMAGE)
+    lab.mesos.behaviour = lambda mesos, task: (HEALTHY if "set-e" in task.id else broken)(mesos, task)
+    shown = utopia("deploy --all --json", 21)
+    assert results(shown) == [
+        ("d", "failed", None),
+        ("e", "deployed", 1),
+        ("f", "failed", None),
+        ("g", "not started", None),
+    ]
+    assert "has stopped at shop/set-d" in shown
+    lab.mesos.behaviour = HEALTHY
+    assert [result for _, result, _ in results(utopia("deploy --all --json"))] == [
+        "deployed",
+        "unchanged",
+        "deployed",
+        "deployed",
+    ]
+    utopia("remove --all --yes")
+
+
 def test_a_set_needs_no_client_and_can_be_stopped(lab, utopia, monkeypatch, capsys):
     write("m")
     write("n", uses="[set-m]")

@@ -1,7 +1,11 @@
-"""A set starts each member once and in order, and its report is true. `convergence` checks that it ends."""
+"""A set starts each member once, after those that it needs, and not after a failure. Its report is true.
+
+`convergence` checks that it ends.
+"""
 
 import json
 
+from services.console.sets import order
 from simulation.ledger import words
 from simulation.promises.truth import NOTHING
 from simulation.stored import SETS
@@ -32,6 +36,8 @@ class Check:
             report = world.stored.document(f"{SETS}/ended/{name}")
             is_whole = all(each["result"] in GOOD for each in report["members"])
             self._expect(is_whole == (report["end"]["status"] == 0), REPORT, "", report)
+            statuses = {each["end"]["status"] for each in report["members"] if each["end"]}
+            self._expect(report["end"]["status"] in (statuses or {0}), REPORT, "", report)
             for member in report["members"]:
                 self._expect(self._is_true(report, member), REPORT, member["app"], f"{member} {report['end']}")
                 world.story.reached.add(f"member of a set {member['result']}")
@@ -51,7 +57,7 @@ class Check:
                 return result in ("deployed", "failed")
             status = record["verdict"]["status"]
         if status:
-            return (result, report["end"]["status"]) == ("failed", status)
+            return (result, (member["end"] or {}).get("status")) == ("failed", status)
         return result == {"deploy": "deployed", "restore": "deployed", "remove": "removed"}[change.do]
 
     def _written(self, event, path):
@@ -67,6 +73,22 @@ class Check:
         for found in self._sets.values():
             own = [changes.get(each["id"]) for each in found["members"]]
             for index in (index for index, each in enumerate(own) if each is change):
-                is_next = all(each["result"] in GOOD for each in found["members"][:index]) and not found["end"]
-                is_alone = all(each.ended is not None for each in own[:index] if each)
-                self._expect(is_next and is_alone, ORDER, change.app, change)
+                earlier = [at for at in range(index) if self._needs(found, index, at)]
+                is_next = all(found["members"][at]["result"] in GOOD for at in earlier)
+                is_alone = all(own[at].ended is not None for at in earlier if own[at])
+                is_bounded = sum(each.ended is None for each in own if each) <= order.AT_ONCE
+                is_open = not (found["end"] or found["failure"])
+                self._expect(is_next and is_alone and is_bounded and is_open, ORDER, change.app, change)
+
+    def _needs(self, found, index, earlier):
+        """Return whether a member must wait for an earlier one. The user's request decides, not the stored order."""
+        member, other = found["members"][index], found["members"][earlier]
+        app = member["user"] or member["app"]
+        command = next(each for each in self._world.commands if each.set == found["id"] and each.app == app)
+        file = json.loads(command.body.get("file", "{}"))
+        names = [
+            *file.get("uses", ()),
+            *(each["name"] for each in file.get("databases", {}).values() if "name" in each),
+        ]
+        is_named = other["app"].partition("/")[2] in names
+        return not file or is_named or app == other["user"]

@@ -33,7 +33,7 @@ def plan(args: argparse.Namespace, screen: Screen) -> int:
 
 
 def deploy(args: argparse.Namespace, screen: Screen) -> int:
-    """Deploy the members in their order. Raise UtopiaError at the first failure."""
+    """Deploy the members in their order. Raise UtopiaError if one fails."""
     return Checked(args, screen).deploy()
 
 

@@ -45,7 +45,7 @@ def files(args: argparse.Namespace) -> list[argparse.Namespace]:
     wrong = [option for name, option in _OF_ONE.items() if getattr(args, name, None)]
     if wrong := wrong + (["-f"] if args.file != "utopia.yaml" else []):
         what = f"--all cannot be combined with {' or '.join(wrong)}; nothing was changed"
-        raise UsageError(what, "leave out one of them: --all means the files in the current folder, one after another")
+        raise UsageError(what, "leave out one of them: --all means the files in the current folder")
     if not (found := paths(Path())):
         raise UsageError(f"there is no utopia.yaml and no NAME.utopia.yaml in {Path.cwd()}", "utopia init")
     return [changed(args, file=path.as_posix(), all=False) for path in found]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NoReturn
 
 from utopia.cli.deploy.deployment import Deployment
 from utopia.cli.sets import watch as set_watch
@@ -17,6 +17,7 @@ from utopia_lib.console.client import app_path
 Json = dict[str, Any]
 
 _STOPPED: dict[int, str] = {Exit.CONTINUES: "continues", Exit.INTERRUPTED: "interrupted", Exit.UNREACHABLE: "unknown"}
+_OPEN = ("not started", "running", "watched")
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,29 +42,53 @@ def check_free(deployment: Deployment, plan: Json) -> None:
 
 
 def run(screen: Screen, steps: Sequence[Step]) -> int:
-    """Send the steps and show them until one fails. Raise UtopiaError with its status, or for a later problem."""
-    wanted = [(step.deployment, step.request, step.plan) for step in steps]
-    watch = set_watch.submit(wanted)
-    results: dict[str, str] = {}
+    """Send the steps, and show them in their order. Raise UtopiaError after a failure, or for a later problem."""
+    watch = set_watch.submit([(step.deployment, step.request, step.plan) for step in steps])
+    failures: list[tuple[Step, int]] = []
     for number, step in enumerate(steps, 1):
-        app, do = step.deployment.app, step.request["do"]
+        app = step.deployment.app
+        if watch.is_left_out(app) or (failures and watch.result(app) in ("not started", "unknown")):
+            continue
         screen.gap()
         screen.line(f"[{number}/{len(steps)}] {app}")
         if status := _status(screen, step, watch):
-            _report(screen, steps, results | {app: _STOPPED.get(status, "failed")})
-            if status in _STOPPED and watch.goes_on:
-                what = f"you no longer watch the set at {app}; the platform continues it"
-                raise UtopiaError(what, status, next_steps=watch.next_steps)
-            again = "the same command continues there; it skips what is done"
-            canary = step.deployment.paused
-            first = [f"utopia promote {canary} -a {app}"] if canary and status == Exit.CONTINUES else []
-            command = "preview" if step.request.get("preview") else f"{do} --all"
-            raise UtopiaError(f"`{command}` has stopped at {app}", status, next_steps=[*first, again])
-        results[app] = watch.result(app)
+            failures.append((step, status))
+            if watch.goes_on or status in (Exit.INTERRUPTED, Exit.UNREACHABLE):
+                break
+    results = {step.deployment.app: watch.result(step.deployment.app) for step in steps}
+    if failures:
+        _fail(screen, steps, watch, results, failures)
     if sick := [row["app"] for row in _report(screen, steps, results) if row["problem"]]:
         what = f"the set is deployed, but there is a problem with {', '.join(sick)}"
         raise UtopiaError(what, Exit.PROBLEM, next_steps=[f"utopia why -a {app}" for app in sick])
     return Exit.OK
+
+
+def _fail(
+    screen: Screen,
+    steps: Sequence[Step],
+    watch: set_watch.Watch,
+    results: Mapping[str, str],
+    failures: Sequence[tuple[Step, int]],
+) -> NoReturn:
+    """Report all members, and raise the error for the one whose status the set has."""
+    step, status = failures[-1]
+    if watch.goes_on:  # the last known state is old
+        unseen = "unknown" if status == Exit.UNREACHABLE else "continues"
+        results = {app: unseen if each in _OPEN else each for app, each in results.items()}
+    elif status != Exit.INTERRUPTED:
+        step, status = next((each for each in failures if each[1] == watch.state["end"]["status"]), failures[0])
+    failed = {each.deployment.app: _STOPPED.get(own, "failed") for each, own in failures}
+    _report(screen, steps, {**results, **failed}, is_away="unknown" in failed.values())
+    app = step.deployment.app
+    if status in _STOPPED and watch.goes_on:
+        what = f"you no longer watch the set at {app}; the platform continues it"
+        raise UtopiaError(what, status, next_steps=watch.next_steps)
+    paused = [each.deployment for each, own in failures if each.deployment.paused and own == Exit.CONTINUES]
+    first = [f"utopia promote {each.paused} -a {each.app}" for each in paused]
+    again = "the same command continues there; it skips what is done"
+    command = "preview" if step.request.get("preview") else f"{step.request['do']} --all"
+    raise UtopiaError(f"`{command}` has stopped at {app}", status, next_steps=[*first, again])
 
 
 def _status(screen: Screen, step: Step, watch: set_watch.Watch) -> int:
@@ -79,12 +104,12 @@ def _status(screen: Screen, step: Step, watch: set_watch.Watch) -> int:
     return status or (Exit.CONTINUES if step.deployment.paused else Exit.OK)
 
 
-def _report(screen: Screen, steps: Sequence[Step], results: Mapping[str, str]) -> list[Json]:
+def _report(screen: Screen, steps: Sequence[Step], results: Mapping[str, str], *, is_away: bool = False) -> list[Json]:
     """Show and return each member's state as the platform has it: an early one may have failed since its step."""
-    rows, is_away = [], "unknown" in results.values()
+    rows = []
     for step in steps:
         app = step.deployment.app
-        row: Json = {"app": app, "file": step.member.path, "result": results.get(app, "not started")}
+        row: Json = {"app": app, "file": step.member.path, "result": results[app]}
         row |= {"release": None, "problem": "", "state": "does not run"}
         if row["result"] != "removed":
             row |= {"state": "unknown"} if is_away else _state(step.deployment)

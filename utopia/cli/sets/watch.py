@@ -121,9 +121,21 @@ class Watch:
         return ["utopia status --all    see how far it is", f"utopia rollback --stop-set {self.state['id']}    stop it"]
 
     def result(self, app: str) -> str:
-        """Return the result of an application, for which a change of its database counts, too."""
-        own = (each["result"] for each in self.state["members"] if app == (each["user"] or each["app"]))
-        return next((each for each in own if each != "unchanged"), "unchanged")
+        """Return the last known result of an application, for which a change of its database counts, too."""
+        own = [each["result"] for each in self._own(app)]
+        changed = (each for each in own if each != "unchanged")
+        return str(next((each for each in own if each not in _GOOD), next(changed, "unchanged")))
+
+    def is_left_out(self, app: str) -> bool:
+        """Return whether an application has not started, and will not, because of another one."""
+        return all(map(self._is_left_out, self._own(app)))
+
+    def _own(self, app: str) -> list[Json]:
+        return [each for each in self.state["members"] if app == (each["user"] or each["app"])]
+
+    def _is_left_out(self, member: Json) -> bool:
+        is_untouched = member["result"] == "not started" and not member.get("end")
+        return is_untouched and not self.goes_on and any(each.get("end") for each in self.state["members"])
 
     def alone(self, own: _Deployment, plan: Json, *, detach: bool) -> int:
         """Show a set of one application, and return the exit status."""
@@ -157,6 +169,9 @@ class Watch:
 
         self.wait_for(lambda: result() != "not started")
         member, status = self.state["members"][index], 0
+        if self._is_left_out(member):
+            self._screen.line(f"{own.app} was not changed, because the set has stopped.")
+            return Exit.OK
         if member["started"] and result() != "unknown":
             self._screen.gap()
             if member["user"]:
@@ -173,9 +188,12 @@ class Watch:
         if result() == "continues":
             return status
         own.paused = 0
-        if result() not in _GOOD and self.state["end"]["error"]:
-            raise error_of(self.state["end"])
-        return Exit.OK if result() in _GOOD else int(self.state["end"]["status"])
+        if result() in _GOOD:
+            return Exit.OK
+        end = self.state["members"][index].get("end") or self.state["end"]
+        if end["error"]:
+            raise error_of(end)
+        return int(end["status"])
 
     def wait_for(self, condition: Callable[[], bool]) -> None:
         """Read states until the condition holds, or the set has ended."""
