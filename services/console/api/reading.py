@@ -205,7 +205,7 @@ async def logs(request: web.Request) -> web.StreamResponse:
         since = max(0, int(time.time()) - after) + int(OVERLAP)
     follow = _number(query, "follow") == 1
     since = None if since is None else min(since, _LONGEST)
-    lines = stream.documents(console, wanted, since, follow=follow, resumes=follow and after is not None)
+    lines = stream.pages(console, wanted, since, follow=follow, resumes=follow and after is not None)
     return await streams.send(request, lines)
 
 

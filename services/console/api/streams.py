@@ -25,7 +25,7 @@ _LAST = object()
 async def send(request: web.Request, documents: AsyncGenerator[Any, None]) -> web.StreamResponse:
     """Send the documents until there are no more or the client is gone. Then close `documents`.
 
-    After an error, the last document is {"error": ...}.
+    A list has several documents, which is much faster for many. After an error, the last document is {"error": ...}.
     """
     response = web.StreamResponse(headers={"Content-Type": "application/x-ndjson", "Cache-Control": "no-store"})
     async with contextlib.aclosing(documents):
@@ -74,4 +74,5 @@ async def _next(documents: AsyncGenerator[Any, None]) -> Any:
 async def _write(request: web.Request, response: web.StreamResponse, document: Any) -> None:
     if not response.prepared:
         await response.prepare(request)
-    await response.write(orjson.dumps(document) + b"\n")
+    several = document if isinstance(document, list) else [document]
+    await response.write(b"".join(orjson.dumps(each, option=orjson.OPT_APPEND_NEWLINE) for each in several))

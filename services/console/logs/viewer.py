@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+import contextlib
 import time
 from collections import Counter
 from collections.abc import AsyncGenerator, Iterable
@@ -20,6 +22,7 @@ OLDEST = "now-30d"  # for these lines
 MOST_PAGES = 20  # that are searched for them
 OVERLAP = 10.0  # seconds that are read again, because lines of some hosts arrive later
 LONG = 9.0  # seconds that a search for a text may take
+_LARGE_PAGE, _PAGE_CHARACTERS = 5 * PAGE, 2_000_000  # limits of the pages after a full one
 _LATE = 900  # seconds by which a line may be late, and still follows
 _KEPT = 20 * PAGE  # lines that are remembered. A late line before all of them does not follow
 _SLICE = 10  # seconds whose lines are counted together
@@ -37,6 +40,7 @@ class Viewer:
         self._marked = begin  # marks up to this time were shown
         self._newest: int | None = None  # the release of the last mark
         self._seen: dict[str, float] = {}  # id of a line -> its time
+        self._names: dict[str, tuple[str, str]] = {}  # task -> its process and its instance
         self._unsent: list[Line] = []  # seen before a search failed
         self._counts: dict[int, int] = {}  # start of a slice -> its lines in the index at the last count
         self._counted = self._tried = time.time()
@@ -53,8 +57,9 @@ class Viewer:
             return
         moment = lines.moment(now - since)
         versions = await self._versions(moment)
-        async for found in self._pages(moment, versions):
-            yield await self._documents(found)
+        async with contextlib.aclosing(self._pages(moment, versions)) as pages:
+            async for found in pages:
+                yield await self._documents(found)
 
     async def _last(self) -> list[Json]:
         """Return the newest lines. Older ones do not matter from now on."""
@@ -159,16 +164,27 @@ class Viewer:
     async def _pages(
         self, since: str, versions: list[str] | None, *, shared: bool = False, until: str = ""
     ) -> AsyncGenerator[list[Line]]:
-        while True:
-            query = lines.query(self._wanted, since=since, versions=versions, until=until)
-            found = await self._search(query, shared=shared)
+        """Yield the new lines page by page. The index searches for the next page while the caller works."""
+
+        def search(since: str, size: int) -> asyncio.Future[list[Line]]:
+            query = lines.query(self._wanted, since=since, versions=versions, size=size, until=until)
+            return asyncio.ensure_future(self._search(query, shared=shared))
+
+        following = search(since, size := PAGE)
+        try:
+            while len(found := await following) == size and found[-1].moment != since:
+                fitting = _PAGE_CHARACTERS * size // (1 + sum(len(line.text) for line in found))
+                since, size = found[-1].moment, max(PAGE, min(fitting, _LARGE_PAGE))  # others may have the same time
+                following = search(since, size)
+                await asyncio.sleep(0)  # lets it send its request
+                yield self._new(found)
             yield self._new(found)
-            if len(found) < PAGE or found[-1].moment == since:
-                return
-            since = found[-1].moment  # other lines may have the same time
+        finally:
+            following.cancel()
+            await asyncio.gather(following, return_exceptions=True)  # its reader is gone
 
     async def _search(self, query: Json, *, shared: bool = False) -> list[Line]:
-        seconds = LONG if self._wanted.grep else log_index.SECONDS
+        seconds = LONG if self._wanted.grep or query["size"] > PAGE else log_index.SECONDS
         if not shared:
             return lines.parse(await log_index.search(self._console, query, seconds))
         answer = await self._console.shared.get(
@@ -205,12 +221,14 @@ class Viewer:
         return {"at": mark.at, "mark": mark.text}
 
     def _line(self, line: Line, release: int | None) -> Json:
-        process = lines.process_of(self._wanted.app_id, line.task)
+        if line.task not in self._names:
+            self._names[line.task] = lines.process_of(self._wanted.app_id, line.task), line.instance
+        process, instance = self._names[line.task]
         return {
             **({"process": process} if process else {}),
             "id": line.short_id,
             "at": line.at,
-            "instance": line.instance,
+            "instance": instance,
             "release": release,
             "newest": release is not None and release == self._newest,
             "text": line.text,
