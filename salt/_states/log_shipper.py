@@ -19,7 +19,7 @@ _CURSOR = {"rsyslog": "imjournal", "fluentd": "journal.position/worker0/storage.
 _PACKAGES = {"rsyslog": ["rsyslog-elasticsearch", "rsyslog"], "fluentd": ["fluent-package"], AGGREGATOR: []}
 # In its folder. Rejected lines stay there.
 _STATE = {
-    "rsyslog": ["*.qi", "containers.0*", "journal.0*", "refused.0*", "imfile-state*", "imjournal*"],
+    "rsyslog": ["*.qi", "containers.0*", "journal.0*", "refused.0*", "imfile-state*", "imjournal*", "excess*"],
     "fluentd": ["buffer", "*.positions", "journal.position", "running"],
     AGGREGATOR: ["buffer"],
 }

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from services.node.log_watch import canary_access, canary_journal, canary_tasks
+from services.node.log_watch.canary_excess import Excess
 from services.node.log_watch.canary_rescue import Rescue
 from services.node.log_watch.canary_watch import Watch
 from utopia_lib.base import atomic
@@ -24,6 +25,8 @@ _COUNTERS = Path("/run/log-canary/counters.json")
 _CHECK_SECONDS = 10
 _EVENT_SECONDS = 0.1  # events of this time are handled together
 _STUCK_SECONDS = 180 * slowness.FACTOR
+_EXCESS_SECONDS = 1.0  # between two checks for the excess of a flood. Watching its folder would wake at each line
+_MOST_APPS = 50  # in each list of a test line
 _BACKLOG = 1000  # lines. With more, each check writes a test line
 
 
@@ -39,12 +42,22 @@ class Counters:
     unread_bytes: int = 0
     stuck: bool = False
     moved_at: float = field(default_factory=time.monotonic)
+    losers: dict[str, float] = field(default_factory=dict)  # application -> when it last lost lines of containers
+    behind: list[str] = field(default_factory=list)  # applications with many unread lines
 
     def drop(self, source: str, lines: int) -> None:
         """Count lost lines."""
         if lines:
             self.dropped[source] += lines
             self.dropped_at = time.monotonic()
+
+    def take_rescue(self, rescue: Rescue, dropped: int) -> None:
+        """Add the state of the containers' logs."""
+        self.drop("containers", dropped)
+        losers = self.losers | dict.fromkeys(rescue.losers, time.monotonic())
+        self.losers = dict(sorted(losers.items(), key=lambda each: each[1])[-_MOST_APPS:])
+        self.unread_bytes, self.behind = rescue.unread, sorted(rescue.behind - {""})[:_MOST_APPS]
+        rescue.losers.clear()
 
     def take(self, access: canary_access.Access) -> None:
         """Add the state of the access log. Its counters can start again."""
@@ -59,7 +72,7 @@ class Counters:
     def has_backlog(self, last: dict[str, Any]) -> bool:
         """Return whether much waits now, or did in the last test line, which has the shipper's buffer too."""
         waiting: int = max(self.waiting, last.get("waiting", 0))
-        return waiting > _BACKLOG
+        return waiting > _BACKLOG or self.behind != last.get("behind", [])
 
     def line(self, shipper: dict[str, Any]) -> dict[str, Any]:
         """Return the test line, from the shipper's own counters."""
@@ -69,6 +82,8 @@ class Counters:
             "dropped": self.dropped,
             "dropped_ago": round(time.monotonic() - self.dropped_at),
             "stuck": self.stuck,
+            "behind": self.behind,
+            "losers": [{"app": app, "ago": round(time.monotonic() - at)} for app, at in self.losers.items()],
         }
 
 
@@ -92,6 +107,7 @@ def main() -> None:
         counters = Counters(**json.loads(_COUNTERS.read_bytes()))
     watch = Watch(config["logs"])
     rescue = Rescue(Path("/var/lib/log-canary/runs"), Path(config["shipper"]), config["rescue_megabytes"] << 20)
+    excess = Excess(Path(config["shipper"]), Path("/var/lib/log-canary/excess.json"), rescue)
     check_at = written_at = -float("inf")
     unlinked: set[Path] = set()
     last: dict[str, Any] = {}
@@ -99,9 +115,9 @@ def main() -> None:
         now = time.monotonic()
         is_due = now >= written_at + config["seconds"]
         if (changed := watch.changed()) or is_due:
-            counters.drop("containers", rescue.update(changed))
-            counters.unread_bytes = rescue.unread
+            counters.take_rescue(rescue, rescue.update(changed))
             unlinked = canary_tasks.link(changed | unlinked, Path("/var/lib/log-canary/tasks/runs"))
+        counters.take_rescue(rescue, excess.step())
         if now >= check_at:
             check_at = now + min(_CHECK_SECONDS, config["seconds"])
             counters.take(canary_access.read() if config["edge"] else canary_access.Access())
@@ -110,7 +126,8 @@ def main() -> None:
             if is_due or (is_rested and (counters.dropped_at > written_at or counters.has_backlog(last))):
                 last, written_at = _write_line(counters, config), now
             atomic.write(_COUNTERS, json.dumps(asdict(counters)), mode=0o644, durable=False)
-        if select.select([watch.descriptor], [], [], max(0, check_at - time.monotonic()))[0]:
+        seconds = _EVENT_SECONDS if excess.is_busy else _EXCESS_SECONDS if config["logs"] else _CHECK_SECONDS
+        if select.select([watch.descriptor], [], [], max(0, min(seconds, check_at - time.monotonic())))[0]:
             time.sleep(_EVENT_SECONDS)
 
 

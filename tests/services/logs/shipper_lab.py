@@ -108,10 +108,12 @@ class Index:
 
 
 class Shipper:
-    """rsyslog in a folder."""
+    """rsyslog in a folder. Without a canary, which would return the excess, applications have no limit."""
 
-    def __init__(self, folder: Path, index: Index, megabytes: int) -> None:
-        self._folder = folder
+    def __init__(
+        self, folder: Path, index: Index, megabytes: int, *, files: dict[str, str] = RENDERED, has_canary: bool = False
+    ) -> None:
+        self._folder, self._files = folder, files
         self.buffer = folder / "buffer"
         self.log = folder / f"containers/{CONTAINER}/{CONTAINER}-json.log"
         for path in (self.buffer, folder / "run", self.log.parent):
@@ -119,6 +121,7 @@ class Shipper:
         conf = re.sub(r'module\(load="imjournal"[^)]*\)', "", self._rendered("etc/log-shipper/rsyslog.conf"))
         conf = re.sub(r'server=\[[^]]*\] serverport="\d+"', f'server="{index.url}"', conf)
         conf = re.sub(r'usehttps="on" tls.cacert="[^"]*"', 'usehttps="off"', conf)
+        conf = conf if has_canary else re.sub(r"\$\.used <= \d+", "$.used > 0", conf)
         (folder / "rsyslog.conf").write_text(conf)
         self.limit(megabytes)
         (folder / "report").write_text(self._moved(REPORT.read_text()))
@@ -126,7 +129,7 @@ class Shipper:
         self._written = 0
 
     def _rendered(self, path: str) -> str:
-        return self._moved(RENDERED[f"/{path}"])
+        return self._moved(self._files[f"/{path}"])
 
     def _moved(self, text: str) -> str:
         places = {

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+import random
 import time
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from typing import Any
+from unittest import mock
 
 import pytest
 from stand_ins import stored_changes
@@ -19,6 +21,7 @@ from services.console.logs.lines import Wanted
 from services.console.platform.context import Console
 from services.console.platform.service import Answer, Service
 from services.console.records.documents import ROLLED_BACK, Release
+from services.node.log_watch.log_canary import Counters
 
 CART = Wanted(app_id="/shop/cart")
 OLD = {"task": "shop_cart.instance-91ac0000-0000-0000-0000-000000000000._app.1", "version": "v44"}
@@ -279,5 +282,45 @@ def test_a_search_that_fails_on_its_second_page_loses_no_line(monkeypatch: pytes
         with pytest.raises(AwayError):
             await follower.later(lab.now, lab.now)
         assert len(await follower.later(lab.now, lab.now)) == 1500
+
+    run(body)
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_pages_of_any_size_show_what_a_plain_reading_finds(monkeypatch: pytest.MonkeyPatch, seed: int) -> None:
+    chance = random.Random(seed)
+    for name, value in {"PAGE": 10, "_LARGE_PAGE": 50, "_PAGE_CHARACTERS": 3000, "_KEPT": 60}.items():
+        monkeypatch.setattr(viewer, name, value)
+    grep, expected = chance.choice(("", "odd")), []
+
+    async def body(lab: Lab) -> None:
+        for ago in range(chance.choice((3, 40, 150)), 0, -1):
+            for _ in range(chance.randrange(10)):  # lines with the same time
+                own = chance.choice((OLD, NEW))
+                message = (
+                    f"{len(lab.index.documents)} {chance.choice(('odd', 'even'))} {'x' * chance.choice((1, 1, 300))}"
+                )
+                lab.line(ago * 10, message, **own)
+                expected.extend([f"{'91ac' if own is OLD else '5d3e'} {message}"] if grep in message else [])
+        assert await lab.shown(replace(CART, grep=grep)) == [*expected, END]
+
+    run(body)
+
+
+@pytest.mark.parametrize(
+    ("loser", "behind", "note"),
+    [
+        ("/shop/cart", "/shop/cart", "the platform has dropped log lines"),
+        ("/shop/cart.worker", "", "the platform has dropped log lines"),
+        ("/shop/carts", "/shop/cart", "the log index is behind"),
+        ("/shop/carts", "/shop/carts", ""),
+    ],
+)
+def test_only_the_readers_of_a_flood_get_a_note(loser: str, behind: str, note: str) -> None:
+    async def body(lab: Lab) -> None:
+        counters = Counters()
+        counters.take_rescue(mock.Mock(losers={loser}, behind={behind}, unread=1 << 28), 9)
+        lab.index.canary(lab.now, **counters.line({"waiting": 1800 if behind else 0}))
+        assert await lab.shown() == [*([f"Lines may be missing: {note}."] if note else []), END]
 
     run(body)
