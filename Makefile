@@ -6,7 +6,7 @@ PYTEST  = $(BIN)/python -m pytest tests --part=$@
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels ci gate rota test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-three-hosts bench-applications bench-endurance bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run destroy remove-machines clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels ci gate rota test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-three-hosts bench-applications bench-endurance bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run bench-set bench-flood bench-log-reading bench-init destroy remove-machines clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -201,6 +201,18 @@ bench-nodes: .venv/ready  ## the admin node's CPU time with 100 and 1,000 simula
 
 bench-first-run: .venv/ready  ## `make cluster` from nothing, against the last release; REMOVE=yes first removes ALL local machines and images
 	@$(BIN)/python tests/bench/bench_first_run.py $(if $(filter yes,$(REMOVE)),--remove) $(if $(ROUNDS),--rounds $(ROUNDS))
+
+bench-set: .venv/ready  ## `deploy --all` of 50 workers, against release 0.6.0; ARGS=--cluster uses the running cluster local
+	@$(BIN)/python tests/bench/bench_set.py $(ARGS)
+
+bench-flood: .venv/ready  ## the delay of a quiet application's lines beside a flood, against release 0.6.0; needs rsyslog
+	@$(BIN)/python tests/bench/bench_flood.py $(ARGS)
+
+bench-log-reading: .venv/ready  ## `logs --since` with 100,000 lines, against release 0.6.0; needs root
+	@$(BIN)/python tests/bench/bench_log_reading.py $(ARGS)
+
+bench-init: .venv/ready  ## `init` with 20,000 files, against release 0.6.0
+	@$(BIN)/python tests/bench/bench_init.py $(ARGS)
 
 destroy: .venv/ready  ## remove the machines of ENV
 	@$(BIN)/bootstrap destroy --env $(ENV)

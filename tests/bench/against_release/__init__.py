@@ -1,0 +1,1 @@
+"""What the benchmarks against release 0.6.0 share."""
