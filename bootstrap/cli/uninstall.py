@@ -26,7 +26,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     parser.epilog = f"What goes and what stays: {paths.doc(_PAGE)}."
     operation.add_arguments(parser)
-    parser.add_argument("--delete-data", action="store_true", help="also delete the data of applications and databases")
+    parser.add_argument(
+        "--delete-data", action="store_true", help="also delete the data of applications, databases and your own roles"
+    )
     parser.add_argument("--delete-backups", action="store_true", help="also delete the backups in the hosts' folders")
     shared_guard.add_argument(parser)
 
@@ -79,7 +81,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
 def _effects(args: argparse.Namespace) -> list[str]:
     return [
         "all applications stop; their releases, secrets, images, logs and metrics are deleted",
-        "the data of applications and databases " + ("IS DELETED" if args.delete_data else "stays on the hosts"),
+        "the data of applications, databases and your own roles "
+        + ("IS DELETED" if args.delete_data else "stays on the hosts"),
         "the backups in folders of the hosts " + ("ARE DELETED" if args.delete_backups else "stay"),
         "Docker restarts once, with your own containers",
     ]

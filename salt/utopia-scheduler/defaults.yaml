@@ -10,7 +10,7 @@ config:
   lenient_definitions: false  # true in environments that releases up to 0.2.0 created: it accepts what they accepted
   mesos_role: '*'  # the Mesos role whose resources it uses
   mesos_user: nobody  # user of tasks without a user of their own
-  # What applications may do on their hosts, by group: `/` is for all. docs/operate/rules.md explains each permission.
+  # What applications may do on their hosts, by group: `/` is for all.
   policy:
     /:
       users: []
