@@ -113,7 +113,7 @@ class Server:
             "health": {
                 **settings["health"],
                 "command": "test -e /dev/shm/database-ready",
-                "every": 2,
+                "every": "2s",
                 "failures": 1000,
             },
             "config": {**settings["config"], pair.MEMBER: self.name, "MEMBERS": f"{self.name} {twin}"},
