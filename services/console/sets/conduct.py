@@ -78,10 +78,12 @@ async def _advance(console: Console, found: Set, revision: int, change: asyncio.
             after = step
         else:
             due.append(member)
+    deadline = time.monotonic() + LOOK_SECONDS
     try:
         # Only now, so that nothing starts after a failure. One by one, so that each plan sees the earlier starts.
         for member in due:
-            if change.done():  # it may have been stopped
+            # The set may have been stopped, or a member may have failed, meanwhile.
+            if change.done() or (after != found and time.monotonic() > deadline):
                 break
             if (step := decide.decide(after, member, seen[member.id])) is Effect.START:
                 seen[member.id] = await members.start(console, found, member)

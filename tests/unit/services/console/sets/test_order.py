@@ -3,6 +3,7 @@
 import asyncio
 import time
 from dataclasses import replace
+from unittest import mock
 
 import pytest
 from stand_ins.planning_console import Planning, file
@@ -71,6 +72,7 @@ class Jobs:
         monkeypatch.setattr(members, "observe", self._observe)
         monkeypatch.setattr(members, "start", self._start)
         monkeypatch.setattr(conduct, "LOOK_SECONDS", 0)
+        monkeypatch.setattr(conduct, "time", mock.Mock(time=time.time, monotonic=lambda: 0))
 
     async def _observe(self, _console, _found, member, _ahead):
         if member.id not in self._looks:
@@ -143,3 +145,10 @@ def test_the_worst_failure_is_the_end_and_nothing_starts_after_one(platform, mon
     jobs = Jobs(monkeypatch, ends={"b": 21, "c": 22})
     assert finished(platform, new(a=[], b=[], c=[], d=[0])) == (22, "deployed", "failed", "failed", "not started")
     assert "d starts" not in jobs.steps
+
+
+def test_slow_starts_end_at_a_failure_of_an_earlier_one(platform, monkeypatch):
+    jobs = Jobs(monkeypatch, ends={"a": 21})
+    monkeypatch.setattr(conduct, "LOOK_SECONDS", -1)  # each start takes too long
+    assert finished(platform, new(a=[], b=[], c=[], d=[])) == (21, "failed", "deployed", "not started", "not started")
+    assert "c starts" not in jobs.steps
