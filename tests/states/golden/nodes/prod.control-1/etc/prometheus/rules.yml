@@ -405,6 +405,17 @@ groups:
       or (round(sum by (app) (increase(utopia_app_started_total{app!~".*:runs|.*-preview--.*"}[10m]))) > 5
       unless on () (changes(marathon_deployments_counter[15m]) > 0 or max_over_time(marathon_deployments_active_gauge[15m]) > 0
       or max_over_time(utopia_drains_instances_gauge[15m]) > 0 or max_over_time(utopia_operation_running[15m]) == 1 or last_over_time(utopia_host_silent{node="control-1",roles=~"(.* )?(mesos-agent)(,.*)?"}[15m])))
+  - alert: DatabaseWithoutStandby
+    for: 3m
+    labels: {severity: warning}
+    annotations:
+      summary: "the database {{ $labels.database }} has no standby that could take over"
+      runbook: "utopia why -a {{ $labels.database }} has the reason. A standby rejoins by itself, or is copied to another host after 10 minutes"
+      routine: an operation can cause this
+    expr: >-
+      ((max by (database) (utopia_database_healthy_members) < 2) unless on () (count((utopia_host_silent{node="control-1"} or (last_over_time(utopia_host_silent{node="control-1"}[1m]) unless on () utopia_part_up{node="control-1",part="silent-hosts"} == 1))) > 15.0)) unless on () last_over_time(utopia_operation_running[5m]) == 1
+      or ((max by (database) (utopia_database_healthy_members) < 2) unless on () (count((utopia_host_silent{node="control-1"} or (last_over_time(utopia_host_silent{node="control-1"}[1m]) unless on () utopia_part_up{node="control-1",part="silent-hosts"} == 1))) > 15.0)) and ignoring (alertname, alertstate, severity) (ALERTS{alertname="DatabaseWithoutStandby",alertstate="firing"}
+      or count_over_time((0 * ((max by (database) (utopia_database_healthy_members) < 2) unless on () (count((utopia_host_silent{node="control-1"} or (last_over_time(utopia_host_silent{node="control-1"}[1m]) unless on () utopia_part_up{node="control-1",part="silent-hosts"} == 1))) > 15.0)) and on () last_over_time(utopia_operation_running[5m]) == 1)[30m:1m]) >= 30)
   - alert: ApplicationMemory
     for: 5m
     labels: {severity: warning}
