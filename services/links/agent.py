@@ -158,7 +158,7 @@ class Agent:
     def _publish(self) -> None:
         faults, scheduler = [*self._faults.values(), *self._files.faults.values()], self._scheduler
         status = {"at": time.monotonic(), "faults": faults, "heard": scheduler.heard, "silence": scheduler.silence}
-        self._files.write("status", status)
+        self._files.write("status", status | {"answered": scheduler.has_answered})
 
     async def _probe(self) -> None:
         """Check the edges that names lead to. While no scheduler answers, also check the instances."""

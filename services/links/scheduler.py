@@ -21,10 +21,13 @@ _PAUSE_SECONDS = (0.3, 1.0)  # a range, so that agents do not return together
 
 
 class Scheduler:
-    """`silence`: why the last request failed, or "". `heard`: when the last one succeeded, by the monotonic clock."""
+    """`silence`: why the last request failed, or "". `heard`: when the last one succeeded, by the monotonic clock.
+
+    Before the first answer, `heard` is the time of the start, and `has_answered` is false.
+    """
 
     def __init__(self, settings: Settings) -> None:
-        self.silence, self.heard = "", time.monotonic()
+        self.silence, self.heard, self.has_answered = "", time.monotonic(), False
         self._settings = settings
         self.client = http.Client(limits=_LIMITS, tls=daemon.client_tls(settings.ca))
         self._urls = deque(random.sample(settings.schedulers, len(settings.schedulers)))
@@ -43,7 +46,7 @@ class Scheduler:
             return None
         if self.silence:
             log.info("%s answers", self._urls[0])
-        self.silence, self.heard = "", time.monotonic()
+        self.silence, self.heard, self.has_answered = "", time.monotonic(), True
         return feed
 
     async def _post(self, report: links.Report) -> links.Feed | None:

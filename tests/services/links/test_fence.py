@@ -53,9 +53,9 @@ class Host:
     def cables(self, state, hosts=OTHERS):
         self.network.run("switch", "; ".join(f"ip link set {each} {state}" for each in hosts))
 
-    def hears(self, *wanted):
+    def hears(self, *wanted, answered=True):
         self._write("linked", wanted)
-        self._write("status", {"heard": time.monotonic()})
+        self._write("status", {"heard": time.monotonic(), "answered": answered})
 
     def round(self):
         self._thread.submit(self._fence.round).result()
@@ -118,6 +118,8 @@ def test_nothing_is_confirmed_until_a_scheduler_wants_the_instance_again(host, f
     host.cables("up")
     host.network.run("agent", "ip link set eth0 up; ip neighbour flush all")
     assert not any([host.round(), host.round()])
+    host.hears(MAC, answered=False)  # utopia-links has restarted with its old feed
+    assert not host.round()
     host.hears()  # the data has moved
     assert not host.round()
     host.hears(MAC)

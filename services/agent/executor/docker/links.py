@@ -53,8 +53,8 @@ def settings() -> Any:
 
 def is_wanted(mac: str, *, since: float) -> bool:
     """Return whether a scheduler has listed the container for this agent, after a time of the monotonic clock."""
-    status = _read(_STATUS)
-    return status is not None and status["heard"] > since and mac in (_read(_LINKED) or ())
+    status = _read(_STATUS) or {}  # until the first answer, the feed is an old one from the disk
+    return bool(status.get("answered")) and status["heard"] > since and mac in (_read(_LINKED) or ())
 
 
 def _link(options: Sequence[str]) -> tuple[str, dict[str, str], bool]:
