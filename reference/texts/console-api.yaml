@@ -240,6 +240,8 @@ GET /v1/apps/{team}/{name}/project: >-
   `{"project", "application"}`. `application` has the last settings, or is null if the name is free.
 GET /v1/databases: >-
   `{"databases": [{"app", "engine", "version", "state", "host", "users"}], "backups"}`.
+POST /v1/apps/{team}/{name}/switch: >-
+  `{"app", "primary"}`, with the member that will be the primary. `health.pair` in `GET /v1/databases` shows when it is.
 GET /v1/data: >-
   `{"folders": [{"app", "host", "bytes", "state"}], "unanswered": [{"host", "reason"}]}`. `former` lists the folders that
   restores have set aside, with a `name`.

@@ -14,6 +14,10 @@ class Scheduler:
         self.tasks: list[Task] = []
         self.foreseen = self.tasks
         self.begun = 0
+        self.apps: list[dict[str, object]] = []
+
+    def applications(self) -> list[dict[str, object]]:
+        return self.apps
 
     def drains(self) -> dict[str, Drain]:
         left = {host: tuple(task for task in self.tasks if task.app not in at.stop) for host, at in self.kept.items()}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from dataclasses import replace
 
 import pytest
@@ -54,6 +55,19 @@ def test_data_stops_an_operation_before_any_change(api: Scheduler) -> None:
     assert caught.value.lines == ("agent-1: /shop/db: its data is here",)
     assert caught.value.next_step.endswith("until it has ended; or add --accept-downtime shop/db")
     assert not api.begun
+
+
+@pytest.mark.parametrize("healthy", [0, 1])
+def test_a_member_of_a_pair_stops_only_if_the_other_one_can_take_over(
+    api: Scheduler, healthy: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(drain, "PARTNER_SECONDS", 0)
+    member = {"labels": {"utopia-database-standby": "web"}, "constraints": [], "tasksHealthy": healthy}
+    api.apps += [{"id": "/shop/db", **member}, {"id": "/shop/db-twin", **member}]
+    api.tasks.append(DATABASE)
+    with nullcontext() if healthy else pytest.raises(RefusedError):
+        drain.drain(CONTEXT, PHASE, ["agent-1"])
+    assert [each.stop for each in api.kept.values()] == [("/shop/db",)] * healthy
 
 
 @pytest.mark.parametrize(("by", "stays"), [("ann", True), (drain.TEMPORARY, False)])

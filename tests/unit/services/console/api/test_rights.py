@@ -63,6 +63,8 @@ ROUTES = [
     ("DELETE", APP + "/runs/{run}", "job", None),
     *(("GET", APP + end, "team", None) for end in ("/backups", "/logs", "/runs/{run}/output")),
     ("POST", f"{APP}/backups", "backup", None),
+    ("POST", f"{APP}/switch", "restart", {}),
+    ("POST", f"{APP}/switch", "restore", {"force": "agent-1"}),
     *(("GET", APP + end, "member", None) for end in ("/data/kept", "/data/kept/{host}/{container}")),
     ("POST", f"{APP}/data/accept", "member", {}),
     *(("DELETE", APP + end, "member", None) for end in ("/data/{host}", "/data/{host}/{former}")),

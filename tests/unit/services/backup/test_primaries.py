@@ -1,0 +1,32 @@
+"""Backups of a database with a standby come from its primary."""
+
+import json
+from dataclasses import replace
+from unittest import mock
+
+import pytest
+
+from services.backup.data import primaries
+from services.backup.data.applications import Application
+from utopia_lib.backups.errors import PartError
+
+FIRST = Application("shop/db", "agent-1", 1, True, frozenset({"task"}), member="shop/db")
+PAIR = replace(FIRST, members=(FIRST, replace(FIRST, id="shop/db-twin", host="agent-2", member="shop/db-twin")))
+
+
+def located(*reports):
+    def ask(_method, host, _path):
+        return {"databases": {"task": {"now": 100, "report": json.dumps(reports[host == "agent-2"])}}}
+
+    return primaries.located(mock.Mock(ask=ask), PAIR)
+
+
+def test_the_folder_of_the_twin_is_saved_under_the_name_of_the_database():
+    found = located({"role": "standby", "at": 99}, {"role": "primary", "at": 99})
+    assert (found.id, found.home, found.folder, found.host) == ("shop/db", "agent-1", "shop/db-twin", "agent-2")
+
+
+@pytest.mark.parametrize("report", [{"role": "behind", "at": 99}, {"role": "primary", "at": 1}, [], {}])
+def test_no_copy_that_may_lack_rows_is_saved(report):
+    with pytest.raises(PartError, match="neither member"):
+        located(report, report)
