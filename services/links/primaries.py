@@ -9,6 +9,7 @@ from services.links.ways import Endpoint
 from utopia_lib.http import asynchronous as http
 
 _SECONDS = 1.0
+_MOST = 1 << 16  # bytes. A team can put any program at that port
 
 
 class Primaries:
@@ -54,7 +55,7 @@ class Primaries:
 async def _asked(task: str, endpoint: Endpoint) -> tuple[str, bool | None]:
     """Return the task, and whether it has the lock and takes writes. None: it does not answer in time."""
     try:
-        answer = await http.request("GET", f"http://{endpoint[0]}:{endpoint[1]}/primary", _SECONDS)
+        answer = await http.request("GET", f"http://{endpoint[0]}:{endpoint[1]}/primary", _SECONDS, most=_MOST)
         status = answer.json() if answer.status == 200 else None
     except http.RequestError as error:
         return task, None if error.fault is http.Fault.LATE else False

@@ -113,9 +113,7 @@ class Follower:
     def _primary(self) -> Application:
         """Return the member to visit. After a switch, first get the last WAL of the one before it, if that answers."""
         before, self._source = self._source, primaries.located(Agents(self._shared.settings), self.app)
-        if before.folder != self._source.folder and any(
-            x.folder == before.folder and x.serving for x in self.app.members
-        ):
+        if before.folder != self._source.folder and any(x.folder == before.folder for x in self.app.members):
             try:
                 self._drain(before, flushes=False)
             except AgentError as error:

@@ -32,6 +32,7 @@ class State:
     offer: str = ""  # the id for a new pair with its data
     led: int = 0  # the last timeline that it has begun
     has_data: bool = True
+    has_more: bool = True  # it has set folders aside, which may have the only copy of some rows
     waits: bool = False  # its folder is not of the present pair, so it runs no server
     leaving: bool = False  # `database use` waits until it is alone
 

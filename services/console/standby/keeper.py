@@ -17,7 +17,6 @@ from services.console.platform.marathon import App
 from services.console.records import folders, pairs, running
 from services.console.records.facts import gather
 from services.console.records.pairs import Records
-from services.console.records.progress import serves
 from services.console.releases import draft, standby
 from services.console.standby import admission, leaving, releases
 from utopia_lib.model.databases import pair
@@ -28,6 +27,7 @@ log = logging.getLogger(__name__)
 BUSY_SECONDS, LOOK_SECONDS, REST_SECONDS = 0.5, 2.0, 60.0  # between turns: in deployments, with pairs, and without
 RETRY_SECONDS = 10.0
 LOST_SECONDS = 600.0  # for which a standby's host is away, before another host gets a new copy
+_STORE_CHANGED = "the failover store has other hosts or another CA"
 
 
 async def run(console: Console) -> None:
@@ -115,10 +115,21 @@ class Keeper:
                     await self._mend(seen, member, other)
             if not twin_is_busy and (twin is None or self._current != (first.version, twin.version)):
                 await self._follow(seen)
+        elif first.wanted and not (seen.leader or is_busy or twin_is_busy):
+            await self._renew(first, twin)
 
-    async def _is_lost(self, twin: App | None) -> bool:
+    async def _renew(self, *members: App | None) -> None:
+        """Tell the next member where the store is now, as after a restore of the platform at other addresses."""
+        for member in filter(None, members):
+            facts = await gather(self._console, member.id[1:])
+            spec = standby.with_store(live := draft.live_spec(facts), self._console.settings)
+            if spec != live and not (facts.running or await self._is_lost(member)):
+                await releases.repeat(self._console, facts, spec, _STORE_CHANGED)
+                return
+
+    async def _is_lost(self, member: App | None) -> bool:
         known = agents.access(self._console.settings, "the data folders")[0]
-        return bool(twin and (folders.host_of(twin) not in known or await lost_data.find(self._console, twin)))
+        return bool(member and (folders.host_of(member) not in known or await lost_data.find(self._console, member)))
 
     async def _follow(self, seen: Records) -> None:
         """Deploy the next member whose value is out of date, but not the only one that can serve."""
@@ -129,14 +140,15 @@ class Keeper:
         spec = standby.with_store(live := draft.live_spec(first), console.settings)
         wanted, own = standby.twin_of(spec), seen.state(name)
         if twin.spec is None:
-            if seen.holder == other or (seen.leader == name and own and own.id == seen.id):
-                await releases.follow(console, first, twin, wanted, needs_folder=seen.holder == other)
+            is_needed = seen.holder == other or (not seen.leader and seen.standby == other)
+            if is_needed or (seen.leader == name and own and own.id == seen.id):
+                await releases.follow(console, first, twin, wanted, needs_folder=is_needed)
         elif twin.spec.application != wanted.application:
             if (seen.leader != other or seen.standby) and twin.data_host not in self._away:
                 await releases.follow(console, first, twin, wanted, needs_folder=True)
         elif spec != live:
             if (seen.leader != name or seen.standby) and first.data_host not in self._away:
-                await releases.repeat(console, first, spec, "the failover store has other hosts or another CA")
+                await releases.repeat(console, first, spec, _STORE_CHANGED)
         else:
             self._current = first.base, twin.base
 
@@ -144,7 +156,8 @@ class Keeper:
         """Give up the folder of a standby that has lost it, or whose host stays away."""
         console, host = self._console, folders.host_of(member)
         is_standby = seen.leader == seen.holder == other.id.rpartition("/")[2]
-        if (seen.standby and any(serves(member, each) for each in member.instances)) or not is_standby:
+        # While its Patroni runs, also without its agent, a second one of that name could pass for synchronous.
+        if not is_standby or f"members/{member.id.rpartition('/')[2]}" in seen.texts:
             self._away.pop(host, None)
         elif any(each["hostname"] == host and each.get("active") for each in await mesos.slaves(console)):
             self._away.pop(host, None)

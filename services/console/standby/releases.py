@@ -46,7 +46,7 @@ async def repeat(console: Console, facts: Facts, spec: Spec, why: str) -> None:
 
 async def replace_host(console: Console, facts: Facts, primary_host: str) -> None:
     """Start the standby on another host, where it copies the primary. Its old folder is left behind."""
-    spec = draft.live_spec(facts)
+    spec = standby.with_store(draft.live_spec(facts), console.settings)
     [host] = await _hosts(console, spec, [facts.data_host, primary_host])
     await repeat(console, facts, replace(spec, host=host), f"{facts.data_host} is lost")
 

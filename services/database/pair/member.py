@@ -226,6 +226,7 @@ class Member:
             "offer": self._offer,
             "led": int(led[1]) if led[:1] == [pair] else 0,
             "has_data": bool(self._folders.history()),
+            "has_more": len(self._folders.kept()) > 1,
             "waits": waits,
             "leaving": leaving,
         }

@@ -33,7 +33,7 @@ SHARED = {
     "failsafe_mode": True,
     "maximum_lag_on_failover": 1 << 62,  # a synchronous standby lacks only what no client was promised
     "primary_start_timeout": 15,
-    "max_timelines_history": 50,
+    "max_timelines_history": 3,  # each read of the records counts against the store's budget
     "postgresql": {"use_slots": False, "use_pg_rewind": True, "parameters": {"wal_keep_size": "256MB"}},
 }
 _FOLDER = MEMORY / "patroni"  # has passwords, and is writable while the disk is full

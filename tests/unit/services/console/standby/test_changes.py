@@ -42,6 +42,9 @@ def world(monkeypatch):
     monkeypatch.setattr(standby.databases, "last_settings", lambda _: None)
     monkeypatch.setattr(standby, "hosts", made.hosts)
     monkeypatch.setattr(leaving.releases, "remove", made.remove)
+    monkeypatch.setattr(leaving.removal, "remove", made.delete)
+    monkeypatch.setattr(leaving, "Hosts", lambda *_: made)
+    made.ask.return_value = {"exists": True}
     return made
 
 
@@ -66,6 +69,25 @@ def test_the_twin_stays_while_it_has_the_only_copy(world, after):
     assert "may have rows that shop/db lacks" in refusal(spec(), after)
     assert "may have rows" in asyncio.run(leaving.advance(mock.Mock(), "shop/db"))
     assert (world.remove.called, world.switch.called, world.change.called) == (False, False, False)
+
+
+def test_the_twin_stays_within_the_lease_of_a_dead_primary(world):
+    world.twin.live, world.ask.side_effect = True, leaving.AgentError("agent-1 does not answer")
+    assert "does not confirm" in asyncio.run(leaving.advance(mock.Mock(), "shop/db"))
+    assert not world.remove.called
+
+
+@pytest.mark.parametrize(
+    ("pair", "has_more", "is_deleted"), [("a", False, True), ("a", True, False), ("b", False, False)]
+)
+def test_only_a_mere_copy_is_deleted(world, pair, has_more, is_deleted):
+    state = json.dumps({"offer": "x", "id": pair, "has_more": has_more})
+    world.read.return_value = pairs.Records(
+        {**records("db", "db").texts, "pair": '{"id": "a"}', "states/db-twin": state}
+    )
+    world.twin.data_host = "agent-2"
+    assert not asyncio.run(leaving.advance(mock.Mock(), "shop/db"))
+    assert world.delete.called == is_deleted
 
 
 def test_the_twin_leaves_only_after_the_switch(world):
