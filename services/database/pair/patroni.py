@@ -47,6 +47,7 @@ class Patroni:
         self.role, self.timeline = STARTING, 0
         self._folder, self._changed, self._ended = folder, changed, threading.Event()
         self._process: subprocess.Popen[bytes] | None = None
+        self._is_silent = False
 
     def start(self, server: Server, access: Access, name: str, password: str, *, trusts_probe: bool) -> None:
         """Start it. `password`: of this pair. `trusts_probe`: this member does not know the applications' password."""
@@ -103,7 +104,7 @@ class Patroni:
     def check(self) -> None:
         """Raise FailedError if it has exited."""
         if self._process and (status := self._process.poll()) is not None:
-            raise FailedError(f"Patroni {ending(status)}")
+            raise FailedError("Patroni did not answer" if self._is_silent else f"Patroni {ending(status)}")
 
     def stop(self) -> None:
         """Stop it and its server. A primary hands over to its standby."""
@@ -126,6 +127,7 @@ class Patroni:
                 return
             elif process.poll() is not None or (heard and time.monotonic() - heard > _SILENT_SECONDS):
                 print("Patroni does not work, so its server is stopped.", flush=True)
+                self._is_silent = process.poll() is None
                 process.kill()
                 self._end_server()
                 return
