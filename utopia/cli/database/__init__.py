@@ -242,10 +242,7 @@ def _serving(args: argparse.Namespace, screen: Screen, console: Console) -> str:
     from utopia.cli.database import switch
 
     row = _running(args, screen, console)
-    if row.get("standby") and not switch.primary_of(row):
-        what, step = f"no primary of {row['app']} is known now", f"try again in 30 s, or: utopia why -a {row['app']}"
-        raise UtopiaError(what, Exit.PROBLEM, next_steps=[step])
-    return str(switch.primary_of(row).get("app", row["app"]))
+    return switch.awaited(console, row)["app"] if row.get("standby") else str(row["app"])
 
 
 def _running(args: argparse.Namespace, screen: Screen, console: Console) -> Json:

@@ -10,7 +10,7 @@ from utopia.client.screen.output import Screen
 from utopia_lib.base.errors import DeclinedError, Exit, UtopiaError
 from utopia_lib.console.client import Console, app_path
 
-_SECONDS, _LOOK_SECONDS = 120.0, 0.5
+_SECONDS, _SWITCH_SECONDS, _LOOK_SECONDS = 30.0, 120.0, 0.5
 
 
 def run(args: argparse.Namespace, screen: Screen, console: Console, row: dict[str, Any]) -> int:
@@ -22,17 +22,22 @@ def run(args: argparse.Namespace, screen: Screen, console: Console, row: dict[st
     if not (args.yes or screen.confirm(question)):
         raise DeclinedError
     member = console.post(app_path(app, "switch"), {"force": args.force})["primary"]
-    end = time.monotonic() + _SECONDS
-    while time.monotonic() < end:
-        rows = console.get("/v1/databases", {"team": row["team"]})["databases"]
-        if (primary := primary_of(next((each for each in rows if each["app"] == app), {}))).get("app") == member:
-            screen.json({"app": app, "primary": primary})
-            screen.line(f"The primary of {app} is on {primary['host']} now.")
-            return Exit.OK
+    primary = awaited(console, row, member)
+    screen.json({"app": app, "primary": primary})
+    screen.line(f"The primary of {app} is on {primary['host']} now.")
+    return Exit.OK
+
+
+def awaited(console: Console, row: dict[str, Any], member: str = "") -> dict[str, str]:
+    """Return `app` and `host` of the primary, once one is known, or once it is `member`. Raise UtopiaError."""
+    app, team, end = row["app"], row["team"], time.monotonic() + (_SWITCH_SECONDS if member else _SECONDS)
+    while True:
+        primary = dict(row.get("health", {}).get("pair", {}).get("primary") or {})
+        if primary and member in ("", primary["app"]):
+            return primary
+        if time.monotonic() > end:
+            what = f"{member} has not become the primary yet" if member else f"no primary of {app} is known now"
+            raise UtopiaError(what, Exit.PROBLEM, next_steps=[f"utopia why -a {app}"])
         time.sleep(_LOOK_SECONDS)
-    raise UtopiaError(f"{member} has not become the primary yet", Exit.PROBLEM, next_steps=[f"utopia why -a {app}"])
-
-
-def primary_of(row: dict[str, Any]) -> dict[str, str]:
-    """Return `app` and `host` of the primary, if the database has a standby and that is known."""
-    return dict(row.get("health", {}).get("pair", {}).get("primary") or {})
+        rows = console.get("/v1/databases", {"team": team})["databases"]
+        row = next((each for each in rows if each["app"] == app), {})
