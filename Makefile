@@ -6,7 +6,7 @@ PYTEST  = $(BIN)/python -m pytest tests --part=$@
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels ci gate rota test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-three-hosts bench-applications bench-endurance bench-ansible bench-roll bench-database bench-proof bench-node bench-nodes bench-first-run bench-set bench-flood bench-log-reading bench-init destroy remove-machines clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels ci gate rota test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-three-hosts bench-applications bench-endurance bench-ansible bench-roll bench-database bench-standby bench-proof bench-node bench-nodes bench-first-run bench-set bench-flood bench-log-reading bench-init destroy remove-machines clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -189,6 +189,9 @@ bench-roll: .venv/ready  ## a roll of 10 instances against 1, on the running clu
 
 bench-database: .venv/ready  ## a first deployment with PostgreSQL against one without, on the running cluster local
 	@$(BIN)/python tests/bench/bench_database.py
+
+bench-standby: .venv/ready  ## the pause of writes in each fault, and what a standby costs, on the running cluster local
+	@$(BIN)/python tests/bench/bench_standby.py $(ARGS)
 
 bench-proof: .venv/ready  ## the CPU time of an agent's proof, on the running cluster local
 	@$(BIN)/python tests/bench/bench_self_check.py

@@ -84,6 +84,7 @@ PARTS = {
         local=True,
     ),
     "nightly-local-work": _e2e("applications/long_work", local=True),
+    "nightly-local-standby": _e2e("data/standby", local=True),
     "nightly-local-compose": _e2e("applications/compose", "applications/compose_reference", local=True),
     "nightly-local-rotation": _e2e("operations/rotation", local=True),
     "nightly-local-damage": _e2e("faults/damage", local=True),

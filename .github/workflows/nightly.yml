@@ -47,6 +47,7 @@ jobs:
           - nightly-local-releases
           - nightly-local-tasks
           - nightly-local-work
+          - nightly-local-standby
           - nightly-local-compose
           - nightly-local-rotation
           - nightly-local-damage

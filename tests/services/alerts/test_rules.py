@@ -138,6 +138,10 @@ CASES: dict[str, tuple[Series, Series]] = {
         {'utopia_app_started_total{app="/x"}': growing(1)},
         {'utopia_app_started_total{app="/x"}': "9x120"},
     ),
+    "DatabaseWithoutStandby": (
+        {'utopia_database_healthy_members{database="shop/db"}': "1x120"},
+        {'utopia_database_healthy_members{database="shop/db"}': "2x120"},
+    ),
     "ApplicationMemory": (
         {'utopia_app_memory_share{app="/x"}': "0.97x120"},
         {'utopia_app_memory_share{app="/x"}': "0.5x120"},
