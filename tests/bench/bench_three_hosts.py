@@ -15,9 +15,9 @@ sys.path.insert(0, str(Path(__file__).parents[1]))
 
 from harness.story import Story
 from labs import three_hosts
-from labs.three_hosts import ALERT, DEPLOYED, HOSTS, INSTANCES, REPLACE, RESTORE, SAVED, Incident
+from labs.three_hosts import ALERT, DEPLOYED, FAILOVER, HOSTS, INSTANCES, REPLACE, RESTORE, SAVED, Incident
 
-GOALS = {ALERT: 90, INSTANCES: 60, DEPLOYED: 60, SAVED: 300, RESTORE: 60, REPLACE: None}
+GOALS = {ALERT: 90, INSTANCES: 60, DEPLOYED: 60, SAVED: 300, RESTORE: 60, FAILOVER: 30, REPLACE: None}
 
 
 def main() -> int:

@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
+from itertools import pairwise
 
 from clients.marathon_api import IMAGE, SERVER
 from harness.story import Story
@@ -30,32 +31,50 @@ from utopia_lib.base.errors import Exit
 NAME, SUBNET = "three", 99
 HOSTS = ("admin-1", "control-1", "control-2")
 ADDRESS = f"172.30.{SUBNET}.30"
-DATABASE = "trust/ledger-postgres"
+DATABASE, PAIR = "trust/ledger-postgres", "trust/pair"
 PATIENCE = 420  # s. Only the benchmark judges the times
 _QUIET = 30  # s after an operation, in which the alerts take a silent host for one that reboots
 ALERT, INSTANCES, DEPLOYED = "an alert names the host", "all instances run", "a developer has scaled"
 SAVED, RESTORE, REPLACE = "the archive goes on", "the command for the database", "the command for the host"
+FAILOVER = "no writes with a standby"
 
 
 @dataclass(frozen=True)
 class Shop:
-    """`front` is stateless. `app` is the application of `ledger`, and its instances pull from the registry."""
+    """`front` is stateless. `app` is the application of `ledger`, and its instances pull from the registry.
+
+    `paired` writes to its second database, which has a standby.
+    """
 
     site: Production
     alerts: Receiver
     front: Application
     app: Application
     ledger: Ledger
+    paired: Ledger
 
     def open(self) -> None:
         """Deploy both applications, and take a backup."""
         self.front.utopia("deploy")
         self.app.utopia("deploy")
-        self.app.utopia("database connect POSTGRES", "-c", "CREATE TABLE IF NOT EXISTS t (n int PRIMARY KEY)")
+        for name in ("POSTGRES", "PAIR"):
+            self.app.utopia(f"database connect {name}", "-c", "CREATE TABLE IF NOT EXISTS t (n int PRIMARY KEY)")
         self.site.run("backup").expect()
 
     def database_host(self) -> str:
-        return self.app.document("database list", status=None)["databases"][0]["host"]
+        return self._listed(DATABASE)["host"]
+
+    def _listed(self, app: str) -> dict:
+        return next(each for each in self.app.document("database list", status=None)["databases"] if each["app"] == app)
+
+    def standby_host(self) -> str:
+        """Wait for a synchronous standby."""
+
+        def host() -> str | None:
+            pair = self._listed(PAIR).get("health", {}).get("pair") or {}
+            return pair.get("synchronous") and pair["standby"]["host"]
+
+        return lab.wait_for("a synchronous standby", host, within=PATIENCE, every=3)
 
     def put_database_on(self, host: str) -> None:
         if self.database_host() != host:
@@ -92,13 +111,18 @@ class Incident:
     def __init__(self, shop: Shop, host: str, fault: Callable[[str], None]) -> None:
         self.shop, self.host, self.seconds = shop, host, {}
         shop.put_database_on(host)
+        if shop.standby_host() == host:
+            shop.app.utopia("database switch PAIR --yes")
+            shop.standby_host()
         self._calls, self._others = len(shop.alerts.accepted("/")), tuple(each for each in HOSTS if each != host)
-        with shop.ledger.writing():
+        with shop.ledger.writing(), shop.paired.writing():
             shop.wait_until_saved(time.time() + _QUIET)
             self.began = time.time()  # Docker kills a host at once, but takes long to delete its disk
             fault(host)
             with ThreadPoolExecutor() as pool:
                 list(pool.map(lambda watch: watch(), (self._alert, self._applications, self._database)))
+            times = [self.began, *(each for each in list(shop.paired.confirmed.values()) if each > self.began)]
+            self.seconds[FAILOVER] = max(later - earlier for earlier, later in pairwise([*times, time.time()]))
         self.lost_seconds = shop.ledger.write_off(self.began)
 
     def alerts(self) -> list[dict]:
@@ -154,10 +178,15 @@ def written(story: Story) -> Iterator[Shop]:
             **{"health": "/", "cpu": 0.05, "memory": 32, "instances": 3, "update": {"watch": 0, "stop": "2s"}},
         )
         folder = shutil.copytree(restore_lab.SOURCES / "ledger", site.folder / "ledger", dirs_exist_ok=True)
-        app = Application(NAME, folder).write(instances=3, databases={"POSTGRES": {"engine": "postgres"}})
+        databases = {
+            "POSTGRES": {"engine": "postgres"},
+            "PAIR": {"engine": "postgres", "name": "pair", "standby": True},
+        }
+        app = Application(NAME, folder).write(instances=3, databases=databases)
         ledger = story.once("ledger", lambda: Ledger(ADDRESS, f"ledger.{NAME}.test", "postgres"))
+        paired = story.once("paired", lambda: Ledger(ADDRESS, ledger.host, "pair"))
         with alerts.serving():
-            yield Shop(site, alerts, front, app, ledger)
+            yield Shop(site, alerts, front, app, ledger, paired)
 
 
 def _write(site: Production, alerts: Receiver) -> None:

@@ -1,13 +1,14 @@
 """Of three hosts, one freezes and one is cut off. Then each is lost in turn, and replaced by the printed commands.
 
-The host always has the database, which gets rows all the time. The tests are the steps of a story.
+The host always has the database, which gets rows all the time. So does a second one with a standby, which needs no
+command. The tests are the steps of a story.
 """
 
 from collections import Counter
 
 import pytest
 from labs import lab, three_hosts
-from labs.three_hosts import DATABASE, HOSTS, Incident
+from labs.three_hosts import DATABASE, FAILOVER, HOSTS, Incident
 
 from bootstrap.base.errors import ExitStatus
 from bootstrap.drivers.docker_cli import docker
@@ -15,6 +16,7 @@ from bootstrap.drivers.docker_cli import docker
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly, pytest.mark.timeout(2400)]
 
 MOST_LOST = 180  # s of rows, as the manual promises for the archive
+MOST_PAUSE = 90  # s, on a busy machine. The benchmark has the goal
 
 
 @pytest.fixture(scope="module")
@@ -99,7 +101,7 @@ def test_a_host_that_returns_does_not_write_to_data_that_has_moved(shop, fault):
         lab.wait_for("instances on each host", lambda: is_spread(shop), within=three_hosts.PATIENCE, every=5)
     assert "NodeDown" in {each["labels"]["alertname"] for each in incident.alerts()}
     assert not databases_on(shop, host)
-    assert not shop.ledger.missing()
+    assert not shop.ledger.missing() and not shop.paired.missing()
 
 
 @pytest.mark.parametrize("step", ["lost", "survived", "replaced"])
@@ -110,6 +112,7 @@ def test_a_host_is(shop, incidents, host, step):
         incidents[host] = Incident(shop, host, shop.site.hosts.lose)
         assert incidents[host].lost_seconds < MOST_LOST
     elif step == "survived":
+        assert incidents[host].seconds[FAILOVER] < MOST_PAUSE and not shop.paired.missing()
         developers_go_on(shop, host)
         it_is_one_finding(shop, incidents[host])
     else:
@@ -117,6 +120,7 @@ def test_a_host_is(shop, incidents, host, step):
         lab.say(f"without {host}: {incidents[host].seconds}")
         shop.wait_until_whole()
         assert not shop.ledger.missing()
+        shop.standby_host()
 
 
 def developers_go_on(shop, host):

@@ -12,7 +12,7 @@ import pymysql
 def ask(engine, *statement):
     url = urlsplit(os.environ[engine.upper()])
     login = {"host": url.hostname, "port": url.port, "user": url.username, "password": url.password}
-    driver = psycopg2 if engine == "postgres" else pymysql
+    driver = pymysql if engine == "mariadb" else psycopg2
     with closing(driver.connect(**login, database=url.path[1:], connect_timeout=3)) as connection:
         cursor = connection.cursor()
         cursor.execute(*statement)
