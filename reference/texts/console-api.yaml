@@ -119,7 +119,8 @@ body sets.members[].request: Its `deploy` or `remove`. An only member can also b
 body sets.members[].ticket: A place in `turns`, which the console keeps until this member starts.
 body sets.images: The image for each database whose entry in a plan's `databases` has `build`.
 body sets.wait: Seconds for which each member waits for other deployments.
-body sets.verdict: Start the next member only after the watch of the one before.
+body sets.verdict: Start a member only after the watches of those that it waits for.
+body databases.force: The host whose copy becomes the primary, although it may lack rows.
 body previews.seconds: From now until the platform deletes the preview; at most 30 days.
 body deployments.left: "For plans in a row: `capacity.left` of the plan before, or `{}` for the first one. It has the
   free resources of hosts, and the quota that each TEAM/NAME takes."

@@ -61,6 +61,8 @@ def remove(args: argparse.Namespace, screen: Screen, console: Console, row: Json
         if row["state"] != "removed" and (status := deployment.start({"do": "remove"})):
             return status
     stored = {each["name"] for each in console.get(app_path(app, "secrets"))["secrets"]}
+    twin = pair.partner(app)  # the console has deleted its folder, unless that may have more than a copy
+    kept = console.get(app_path(twin, "data")) if pair.STORE_PASSWORD in stored else {"folders": []}
     if names := sorted(stored & {PASSWORD, pair.STORE_PASSWORD}):
         console.request("PATCH", app_path(app, "secrets"), {"unset": names})
     rest = ""
@@ -71,6 +73,9 @@ def remove(args: argparse.Namespace, screen: Screen, console: Console, row: Json
             rest = " A host is still freeing its disk space."
     for each in found["unanswered"]:
         screen.warn(f"{each['host']} does not answer, and may have an older copy; see `utopia data list -a {app}`")
+    for each in kept["folders"]:
+        step = f"utopia data remove -a {twin} --host {each['host']}"
+        screen.warn(f"the standby's folder stays on {each['host']}, and may have other rows. To delete it: {step}")
     screen.json({"app": app, "deleted": True})
     screen.line(f"Deleted {app} and its data. Its backups are not deleted.{rest}")
     screen.lines(layout.steps("next: ", [f"utopia data backups -a {app}    lists them until they expire"]))
