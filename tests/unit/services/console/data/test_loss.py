@@ -29,6 +29,8 @@ from services.console.platform import marathon
 from services.console.platform.shared import Shared
 from services.console.records import folders
 from services.console.records.documents import LIVE, Release
+from services.console.records.spec import Spec
+from utopia_lib.model import definition
 from utopia_lib.model.definition import labels
 
 keys, platform = data_console.keys, data_console.platform
@@ -394,13 +396,19 @@ def test_only_the_current_data_starts_whatever_happens(platform, tmp_path, datab
         shutil.rmtree(story.folder.beside(f"before-{TIME}").path, ignore_errors=True)
 
 
+def database_spec():
+    file = {"name": "db", "team": "shop", "image": "postgres"}
+    app = definition.read(json.dumps(file), "", "")
+    return Spec(application=replace(app, labels={"utopia-database": "postgres:15"}))
+
+
 def test_why_shows_the_way_to_the_current_folder(story, monkeypatch):
     monkeypatch.setattr(lost_data, "_SECONDS", 30)
     story.tell(f"{USED} move try_other")
     way = f"utopia data restore left-behind --to two -a {APP}"
     assert way in str(asyncio.run(lost_data.obstacle(story.console, story.app)).next)
     with pytest.raises(ConsoleError, match="has moved from one to two"):
-        asyncio.run(move_plan._size(story.console, APP, "one", is_database=True))
+        asyncio.run(move_plan._size(story.console, APP, "one", database_spec()))
     loss.leave(Folder(story.platform.two.root, APP), "three")
     assert asyncio.run(lost_data.find(story.console, story.app)) == lost_data.Loss("one", moved_to="three")
 
@@ -458,7 +466,7 @@ def test_why_names_the_loss_without_an_instance_and_advises_no_rollback(story, m
 def test_an_emptied_database_cannot_move(story):
     story.tell(f"{USED} empty")
     with pytest.raises(ConsoleError, match="was lost"):
-        asyncio.run(move_plan._size(story.console, APP, "one", is_database=True))
+        asyncio.run(move_plan._size(story.console, APP, "one", database_spec()))
 
 
 def test_a_backup_fails_if_the_folder_is_emptied_meanwhile(story):
