@@ -19,7 +19,7 @@ from utopia_lib.base.errors import Exit
 # Before you add a name, check its "Availability" in Python's documentation.
 EVERYWHERE = {
     "os": r"PathLike|O_(CREAT|EXCL|RDONLY|RDWR|WRONLY)|[RX]_OK|access|pathsep|walk"
-    r"|close|devnull|dup2|environ|fdopen|fsencode|fsync|open|path|strerror|urandom|utime",
+    r"|close|devnull|dup2|environ|fdopen|fsencode|fsync|open|path|stat|strerror|urandom|utime",
     "signal": r"SIGINT|SIGTERM|SIG_IGN|signal",
     "socket": r"AF_INET6?|EAI_NONAME|IPPROTO_TCP|SHUT_WR|SOCK_STREAM|SOL_SOCKET|SO_LINGER|TCP_NODELAY"
     r"|create_(connection|server)|gaierror|getaddrinfo|socket",

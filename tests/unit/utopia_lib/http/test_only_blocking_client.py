@@ -17,6 +17,7 @@ ALLOWED = {  # a reason, and its files and folders
     "they run on Debian's or Salt's Python, or must stay small, as executors do": (
         "salt/",
         "services/agent/",
+        "services/database/",
         "services/node/",
         "utopia_lib/http/docker.py",
     ),
