@@ -67,4 +67,5 @@ def test_a_failure_is_named_and_left_to_the_roles(node):
 
 def test_it_masks_what_the_components_mask(node):
     steps = "".join(file.read_text() for file in paths.SALT.glob("*/install.sls"))
-    assert set(re.findall(r"([\w-]+)\.service\n +- target: /dev/null", steps)) == set(node._MASKED)
+    units = {package.removesuffix("-server") for package in node._MASKED}
+    assert set(re.findall(r"([\w-]+)\.service\n +- target: /dev/null", steps)) == units

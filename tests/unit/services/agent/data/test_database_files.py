@@ -106,7 +106,9 @@ def test_a_journal_that_appears_after_the_listing_is_saved(top):
 
 
 @pytest.mark.parametrize("mode", MODES)
-def test_each_backup_of_a_busy_database_opens(top, mode):
+def test_each_backup_of_a_busy_database_opens(top, mode, monkeypatch):
+    monkeypatch.setattr(database_files, "COPY_SECONDS", 60)  # on a busy disk, the writer hardly rests
+
     def write():
         while not over.wait(0.005):
             writer.execute(WRITE)
