@@ -14,6 +14,7 @@ from types import SimpleNamespace
 from harness import etcd
 from harness.waiting import eventually
 
+from bootstrap.base import engine
 from bootstrap.drivers.docker_cli import attempt, docker
 from real_servers.databases import image
 from services.console.errors import AwayError
@@ -153,6 +154,7 @@ def _relay(port):
 @contextmanager
 def created(folder, version="15"):
     """Yield a pair whose members do not run yet."""
+    engine.ensure(lambda _node, _text: None)
     network = f"utopia-test-{uuid.uuid4().hex[:8]}"
     with ExitStack() as stack:
         store = stack.enter_context(etcd.Store(folder, 1))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import select
 import subprocess
 import threading
 import time
@@ -124,7 +125,13 @@ def test_nothing_is_confirmed_until_a_scheduler_wants_the_instance_again(host, f
     assert not host.round()
     host.hears(MAC)
     assert host.round()
-    kept.settimeout(SECONDS)
+
+    def is_answered():
+        """TCP repeats the write after ever longer pauses, so the lease must last until it does."""
+        host.hears(MAC)
+        return host.round() and select.select([kept], [], [], 0)[0]
+
+    eventually(is_answered, SECONDS, "the waiting write gets no answer")
     assert kept.recv(100) == b"confirmed"
 
 

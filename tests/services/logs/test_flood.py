@@ -31,7 +31,8 @@ def test_a_quiet_line_overtakes_a_flood(host, index, text):
     index.start()
     eventually(lambda: host.found("/shop/quiet"), SECONDS, host.shipper.log_text)
     assert [line["app"] for line in list(index.lines.values())].index("/shop/quiet") < 10_000
-    assert host.rescue.behind == {"/shop/loud"}
+    # The canary's thread empties and refills this set.
+    eventually(lambda: host.rescue.behind == {"/shop/loud"}, SECONDS, lambda: f"{host.rescue.behind}")
 
 
 def test_a_flood_loses_only_its_own_lines(host, index):
