@@ -75,13 +75,14 @@ def _state(
     waiting: _Entries = []
     is_known = False
     if spool is not None and not is_lost:
+        saved = _divided(spool, after)[0]
+        for each in saved if is_used else ():  # now: after the wait, the server may have stopped for a move
+            with suppress(FileNotFoundError):
+                os.unlink(each[0], dir_fd=spool)
         state["answers"] = is_used and _ask(spool, wait=flush)
         state["spool"] = state["answers"] or not _has_old_program(folder.path)
         answer, head = _note(spool, "answer"), _entry(_note(spool, "head"))
-        saved, waiting = _divided(spool, after)
-        for each in saved if is_used else ():
-            with suppress(FileNotFoundError):
-                os.unlink(each[0], dir_fd=spool)
+        waiting = _divided(spool, after)[1]
         is_known = any(each and after in each.group("id", "previous") for each in (head, *saved[-1:], *waiting[:1]))
         state |= {"open": bool(head and (is_known or waiting)), "gap": bool(_note(spool, "broken"))}
         if (flushed := _entry(answer)) and _is_time(answer.get("time")):
