@@ -104,7 +104,7 @@ class Gate:
             return _error(*_TOO_MUCH)
         if call == "watch":
             return await self._watch(request, user, body)
-        if call == "lease/grant":  # whoever knows a lease can prolong it, and etcd's own ids count upwards
+        if call == "lease/grant":  # an id is enough to prolong a lease, so it must be hard to guess
             body["ID"] = str(1 + secrets.randbelow(2**63 - 1))
         answer = await self._pass(call, body)
         if answer.status >= 503:
