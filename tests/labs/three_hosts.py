@@ -37,6 +37,7 @@ _QUIET = 30  # s after an operation, in which the alerts take a silent host for 
 ALERT, INSTANCES, DEPLOYED = "an alert names the host", "all instances run", "a developer has scaled"
 SAVED, RESTORE, REPLACE = "the archive goes on", "the command for the database", "the command for the host"
 FAILOVER = "no writes with a standby"
+GOALS = {ALERT: 90, INSTANCES: 60, DEPLOYED: 60, SAVED: 300, RESTORE: 60, FAILOVER: 30, REPLACE: None}
 
 
 @dataclass(frozen=True)

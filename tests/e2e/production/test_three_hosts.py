@@ -83,7 +83,7 @@ def test_a_database_serves_again_by_itself_after_a_cut(shop):
 
 
 @pytest.mark.parametrize("fault", ["frozen", "cut off"])
-def test_a_host_that_returns_does_not_write_to_data_that_has_moved(shop, fault):
+def test_a_host_that_returns_does_not_write_to_data_that_has_moved(shop, fault, record_property):
     host = shop.database_host()
     container = shop.site.hosts.container(host)
     if fault == "frozen":
@@ -92,6 +92,7 @@ def test_a_host_that_returns_does_not_write_to_data_that_has_moved(shop, fault):
         incident = Incident(shop, host, lambda _: cut(shop, host))
         assert is_fenced(shop, host) and not confirms_a_write(shop, host)
     lab.say(f"{host} {fault}: {incident.seconds}")
+    record_property(fault, incident.seconds)
     with shop.ledger.writing():
         if fault == "frozen":
             docker("unpause", container)
@@ -106,7 +107,7 @@ def test_a_host_that_returns_does_not_write_to_data_that_has_moved(shop, fault):
 
 @pytest.mark.parametrize("step", ["lost", "survived", "replaced"])
 @pytest.mark.parametrize("host", HOSTS)
-def test_a_host_is(shop, incidents, host, step):
+def test_a_host_is(shop, incidents, host, step, record_property):
     """One step for each long part, so that `--stepwise` can continue there."""
     if step == "lost":
         incidents[host] = Incident(shop, host, shop.site.hosts.lose)
@@ -118,6 +119,7 @@ def test_a_host_is(shop, incidents, host, step):
     else:
         incidents[host].replace_host()
         lab.say(f"without {host}: {incidents[host].seconds}")
+        record_property(f"{host} lost", incidents[host].seconds)
         shop.wait_until_whole()
         assert not shop.ledger.missing()
         shop.standby_host()
