@@ -15,6 +15,8 @@ from bootstrap.phases.live.saved_copies import SavedCopies
 from bootstrap.phases.live.scheduler import Scheduler
 from bootstrap.preflight import needs
 from bootstrap.topology import backup, component_settings, registry
+from utopia_lib.model.databases import pair
+from utopia_lib.model.definition import labels
 from utopia_lib.model.names import data_folder
 
 # Names with a dot in front are unfinished copies. NAME@LABEL is a folder that a restore has set aside.
@@ -96,9 +98,12 @@ def folders(context: Context, nodes: Collection[str]) -> Iterator[Copy]:
     agents = [node.name for node in context.cluster.with_role(AGENT) if node.name in nodes]
     hosts = {*agents, *(set(nodes) - {node.name for node in context.cluster.nodes})}  # unknown ones may be agents
     used = set(Scheduler(context).with_data(hosts)) if hosts and context.cluster.with_role(marathon.ROLE) else set()
+    copied = _with_partner(context, hosts) if any(host in context.absent for host, _ in used) else set()
     for host, app in sorted(used):
-        remedy = f"utopia data move {app}" if host not in context.absent else f"start {host} again, and move it"
-        yield Copy(app, f"{host} has the data of {app}", remedy, "data")
+        if host not in context.absent:
+            yield Copy(app, f"{host} has the data of {app}", f"utopia data move {app}", "data")
+        elif app not in copied:
+            yield Copy(app, f"{host} has the data of {app}", f"start {host} again, and move it", "data")
     for host, names in _listed(context, agents, data_folder(""), _FOLDERS).items():
         for name in sorted(name for name in names if (host, name) not in used):
             app, _, label = name.partition("@")
@@ -107,6 +112,17 @@ def folders(context: Context, nodes: Collection[str]) -> Iterator[Copy]:
                 yield Copy(app, f"{host} has the former folder {label} of {app}", f"{remedy} --former {label}")
             else:
                 yield Copy(app, f"{host} has data that {app} left behind", remedy)
+
+
+def _with_partner(context: Context, leaving: Collection[str]) -> set[str]:
+    """Return the members of pairs whose other member stays, and is healthy. Then that one has each confirmed row."""
+    gone = {*leaving, *context.absent}
+    return {
+        pair.partner(app["id"][1:])
+        for app in Scheduler(context).applications()
+        if labels.STANDBY in (app.get("labels") or {}) and app["tasksHealthy"]
+        if not any(each[0] == "hostname" and each[-1] in gone for each in app["constraints"])
+    }
 
 
 def _volumes(context: Context, nodes: Collection[str]) -> Iterator[Copy]:

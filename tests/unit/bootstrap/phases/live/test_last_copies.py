@@ -13,6 +13,7 @@ from bootstrap.phases.live import last_copies, registries
 from bootstrap.state import lineage
 from bootstrap.topology import config
 from utopia_lib.backups.manifest import Manifest, Stream
+from utopia_lib.model.definition import labels
 
 NAME = "20270101-000000"
 
@@ -57,6 +58,21 @@ def test_one_of_two_registries_may_leave_if_the_other_has_all(context, monkeypat
     monkeypatch.setattr(registries.images, "problems", lambda *_: lost)
     found = [copy.what.partition(", and the registry on ")[2] for copy in last_copies._images(context, ["admin-1"])]
     assert found == ([refusal] if refusal else [])
+
+
+@pytest.mark.parametrize(("lost", "other"), [("shop/db", "/shop/db-twin"), ("shop/db-twin", "/shop/db")])
+@pytest.mark.parametrize(
+    ("healthy", "dead", "is_last"),
+    [(1, {"agent-1"}, False), (0, {"agent-1"}, True), (1, {"agent-1", "agent-2"}, True), (1, set(), True)],
+)
+def test_a_dead_member_of_a_pair_is_no_last_copy(context, monkeypatch, lost, other, healthy, dead, is_last):
+    partner = {"id": other, "labels": {labels.STANDBY: "web"}, "constraints": [["hostname", "IS", "agent-2"]]}
+    apps = [partner | {"tasksHealthy": healthy}]
+    api = SimpleNamespace(with_data=lambda _: [("agent-1", lost)], applications=lambda: apps)
+    monkeypatch.setattr(last_copies, "Scheduler", lambda _: api)
+    monkeypatch.setattr(last_copies, "_listed", lambda *_: {})
+    context.absent = dead
+    assert [each.name for each in last_copies.folders(context, ["agent-1"])] == [lost] * is_last
 
 
 def test_the_end_names_what_backups_have(context):

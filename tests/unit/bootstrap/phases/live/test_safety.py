@@ -74,7 +74,7 @@ def context(monkeypatch: pytest.MonkeyPatch, tmp_path: Any) -> Any:
     made._hosts = FolderDisks(tmp_path)
     for app in ("shop/db", "shop/old"):
         write(made, "agent-1", f"{data_folder(app)}/rows")
-    scheduler = SimpleNamespace(with_data=lambda _hosts: [("agent-1", "shop/db")])
+    scheduler = SimpleNamespace(with_data=lambda _hosts: [("agent-1", "shop/db")], applications=list)
     monkeypatch.setattr(last_copies, "Scheduler", lambda _: scheduler)
     monkeypatch.setattr(index, "shards", lambda _: copies(made.copies))
     monkeypatch.setattr(
