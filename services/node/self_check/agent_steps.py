@@ -18,6 +18,11 @@ CONNECT_SECONDS = 3 * SLOWNESS  # as HAProxy's `timeout connect`
 _PING_SECONDS, _ENGINE_SECONDS, _SERVE_SECONDS = 15 * SLOWNESS, 60 * SLOWNESS, 12 * SLOWNESS
 _LINKS_SETTINGS, _LINKS_STATUS = "/etc/utopia-links/config.json", "/run/utopia-links/status.json"
 _RESTART_SECONDS, _STALE_SECONDS = 10 * SLOWNESS, 60 * SLOWNESS  # of utopia-links
+# All that services/agent/executor/docker/fence.py needs of the kernel. It is only checked, and never in force.
+_FENCE = """table inet utopia-proof {
+  set lease { type nf_proto; timeout 20s; elements = { ipv4 }; }
+  chain input { type filter hook input priority 0; iif != lo meta nfproto != @lease drop; }
+}"""
 _NAME = "utopia-proof"
 _PULLED = "base/debian"  # the registry always has it
 # Arguments: a token, and names. The limit ends a container that a stopped service left behind.
@@ -33,6 +38,8 @@ def run(settings: Settings, found: Findings) -> None:
     if settings.path(_LINKS_SETTINGS).exists():
         with found.step("links", "calls between applications do not follow changes"):
             _links(settings)
+        with found.step("fence", "nft cannot load the rules that protect data while this host is cut off"):
+            call(settings.path("/usr/sbin/nft"), "--check", _FENCE)
     try:
         _engine(settings, "GET /_ping", seconds=_PING_SECONDS)
     except docker.DockerError as error:

@@ -10,14 +10,21 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+from harness.node_programs import imported
 from harness.waiting import eventually
 from labs.links_network import AGENT, EDGE, FAR, SECONDS, SETTINGS, LinksNetwork
 from labs.node_network import HOSTS
 
 from bootstrap.base import engine
 from services.agent.executor.docker import data, fence, links
+from services.agent.executor.docker.client import DockerClient
+from services.agent.executor.docker.run import RunSettings
+from services.agent.executor.docker.task import DockerTask
+from services.agent.executor.task import TaskError
+from utopia_lib.readers.docker import Network
 
 pytestmark = pytest.mark.services
 
@@ -178,6 +185,54 @@ def test_only_a_network_of_its_own_gets_the_rules(host, network_of):
             ended.set()
         keeping.result()
         assert has_rules() == (network_of == "db")
+
+
+class Engine(DockerClient):
+    """Its container is one process in the database's network, which exits with 0 after a stop."""
+
+    def __init__(self, network, folder):
+        super().__init__("true", str(folder / "no-socket"), "db")
+        self._words, self.stops = ["ip", "netns", "exec", network.name("db"), "sh", "-c", "echo; read x; true"], []
+
+    def start(self, *_):
+        self._first = subprocess.Popen(self._words, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        with self._first.stdout as output:
+            output.readline()
+        return self._first
+
+    def inspect(self):
+        facts = {"pid": self._first.pid, "networks": [Network("bridge", DATABASE, MAC)], "stop_signal": "", "id": "db"}
+        return SimpleNamespace(**facts, running=self._first.poll() is None, started=1)
+
+    def stop(self, grace):
+        self.stops.append(grace)
+        self._first.stdin.close()
+
+
+def test_a_writer_that_gets_no_rules_is_stopped_within_a_lease(host, monkeypatch):
+    monkeypatch.setattr(fence, "_RULES", "add table nonsense t%d")
+    monkeypatch.setattr(data, "is_written", lambda _: True)
+    monkeypatch.setattr(DockerTask, "_running", lambda *_: None)
+    info = {"task_id": {"value": "t"}, "container": {"type": "DOCKER", "docker": {"image": "db"}}}
+    info["command"], engine = {"shell": False}, Engine(host.network, host.folder)
+    task = DockerTask(info, engine, RunSettings("db", str(host.folder)), 600)
+    with pytest.raises(TaskError, match=r"no packet rules that protect its data \(nft failed: .*bootstrap status"):
+        task.run(lambda _: None)
+    assert engine.stops == [LEASE]
+
+
+@pytest.mark.parametrize("works", [True, False])
+def test_the_agents_proof_checks_the_rules_and_leaves_none(host, works):
+    root, steps = host.folder, imported("node_steps")
+    for folder in ("etc/utopia-links", "run/utopia-links", "usr/sbin"):
+        (root / folder).mkdir(parents=True)
+    (root / "etc/utopia-links/config.json").touch()
+    (root / "run/utopia-links/status.json").write_text(json.dumps({"at": time.monotonic(), "faults": []}))
+    (root / "usr/sbin/nft").symlink_to("/usr/sbin/nft" if works else "/bin/false")
+    settings, found = steps.Settings("agent", AGENT, "lab", 0, 0, [], False, root=str(root)), steps.Findings()
+    host._thread.submit(imported("agent_steps").run, settings, found).result()
+    assert found.problems.keys() - {"engine"} == (set() if works else {"fence"})
+    assert "utopia-proof" not in host.network.run("agent", "nft list tables").stdout
 
 
 def test_only_writers_of_data_are_fenced():

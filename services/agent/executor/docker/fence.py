@@ -20,6 +20,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from services.agent.executor.docker import links
+from services.agent.executor.task import TaskError
 from services.agent.values import Json, log
 
 # Less than the 25 s after which the scheduler can give up a task. So no slow machine stretches it.
@@ -44,7 +45,10 @@ Endpoint = tuple[str, int]
 
 
 def keep(pid: int, mac: str, ended: threading.Event) -> None:
-    """Keep the lease of the container with this first process and hardware address, until it has ended."""
+    """Keep the lease of the container with this first process and hardware address, until it has ended.
+
+    Raise TaskError if it needs the rules and cannot get them: then it must stop. A lease that is not renewed is safe.
+    """
     try:
         network = os.open(f"/proc/{pid}/ns/net", os.O_RDONLY)
     except (FileNotFoundError, ProcessLookupError):
@@ -74,14 +78,20 @@ class Fence:
         self._back: float | None = None  # since when hosts have answered, after the end of the lease
 
     def round(self) -> None:
-        """Renew the lease if another host answers. Raise OSError and ValueError."""
+        """Renew the lease if another host answers. Raise OSError, ValueError and TaskError."""
         schedulers, others = _witnesses(links.settings())
         if not schedulers or _ALONE.exists():
             if self._has_rules:
                 self._nft(_REMOVE)
                 self._has_rules = self._is_shut = False
         elif not self._has_rules:
-            self._open()
+            try:
+                self._open()
+            except OSError as error:
+                raise TaskError(
+                    f"The container was stopped: this agent has no packet rules that protect its data ({error}). "
+                    "An operator finds the cause with `bootstrap status`"
+                ) from error
         elif _answers([random.choice(schedulers)]) or _answers([*schedulers, *others]):  # noqa: S311 - no secret
             self._renew()
         elif time.monotonic() - self._asked > LEASE_SECONDS:

@@ -71,6 +71,8 @@ class DockerTask(Task):
         self._ended, self._stopping = threading.Event(), threading.Event()
         self._deadline = math.inf  # of a stop; after it, the status 137 is from our own kill
         self._guard: Guard | None = None
+        self._first_stop = threading.Lock()  # never released: the fence may also stop the container
+        self._unfenced: TaskError | None = None
         self._is_gated = gate.is_gated(self._line.options)
         self.default_grace = stop_timeout or DEFAULT_GRACE
 
@@ -98,8 +100,7 @@ class DockerTask(Task):
                 state = self._watch_start(client)
             if state is not None:
                 if self._has_data and state.pid and state.networks:
-                    arguments = state.pid, state.networks[0].mac, self._ended
-                    threading.Thread(target=fence.keep, args=arguments, name="fence", daemon=True).start()
+                    threading.Thread(target=self._keep_fence, args=(state, seconds), name="fence", daemon=True).start()
                 started(self._running(state))
             status = client.wait()
             if self._is_gated and status:  # `docker start` has the status 1 for its own errors
@@ -107,6 +108,8 @@ class DockerTask(Task):
             elif status == CLIENT_FAILED and state is not None:
                 log("docker run lost its daemon; asking what became of the container")
                 status = self._ask_daemon(state)
+            if self._unfenced:
+                raise self._unfenced
             return self._outcome(status, started=state is not None)
         finally:
             self._ended.set()
@@ -118,6 +121,8 @@ class DockerTask(Task):
 
     def stop(self, grace: float) -> None:
         """The container may not have started yet, or the daemon may be restarting."""
+        if not self._first_stop.acquire(blocking=False):
+            return
         self._stopping.set()
         while not (state := self._docker.inspect()) or not state.running:
             if self._ended.wait(POLL_SECONDS * 2):
@@ -137,6 +142,13 @@ class DockerTask(Task):
         written = state.log if state else ""
         command = self._docker.command("rm", "--volumes", self._settings.container)
         self._keep_files(then=[sys.executable, "-I", docker_log.__file__, written, *command])
+
+    def _keep_fence(self, state: Container, grace: float) -> None:
+        try:
+            fence.keep(state.pid, state.networks[0].mac, self._ended)
+        except TaskError as error:
+            self._unfenced = error
+            self.stop(min(grace, fence.LEASE_SECONDS))
 
     def _keep_files(self, *options: str, then: Sequence[str] = ()) -> None:
         """Keep what the container wrote, in a process that outlives this one. So no deployment waits for it."""
