@@ -26,10 +26,11 @@ from bootstrap.drivers.docker import CGROUP_V2_MARK
 from bootstrap.drivers.docker_cli import attempt, docker, inspect, labelled
 from bootstrap.drivers.docker_machine import BOOT, boot_arguments
 from bootstrap.ssh import file_tree
-from bootstrap.topology.debian import Release
+from bootstrap.topology.debian import RELEASES, Release
 
 LABEL = "utopia.bare"
 JUMP = "jump-1"
+(DEBIAN_13,) = [release for release in RELEASES if release.version == "13"]
 USER, PASSWORD = "ops", "correct horse battery"  # of disposable hosts that no one else can reach
 AT_ONCE = 4
 BOOT_SECONDS = 120.0

@@ -14,15 +14,14 @@ from harness.story import Story
 
 from bootstrap.ssh import known_hosts
 from bootstrap.state.secrets import Secrets
-from bootstrap.topology import backup, debian
+from bootstrap.topology import backup
 from labs import lab
 from labs.backup_lab import BackupLab
-from labs.bare_hosts import JUMP, USER, Bare, BareHosts
+from labs.bare_hosts import DEBIAN_13, JUMP, USER, Bare, BareHosts
 from labs.vault import Destination
 from utopia_lib.base import atomic
 
 FIRST = "admin-1"
-_RELEASE = next(release for release in debian.RELEASES if release.version == "13")
 
 
 @dataclass(frozen=True)
@@ -85,7 +84,7 @@ def empty(story: Story, name: str, subnet: int) -> Iterator[Production]:
     """Yield the network 172.30.SUBNET.0/24 with only its jump host."""
 
     def make() -> BareHosts:
-        hosts = BareHosts(name, f"172.30.{subnet}.0/24", f"172.30.{subnet}.5", story.folder / "keys", _RELEASE)
+        hosts = BareHosts(name, f"172.30.{subnet}.0/24", f"172.30.{subnet}.5", story.folder / "keys", DEBIAN_13)
         story.at_end("machines", hosts.remove)
         hosts.make([], routed=True)
         hosts.give_sources(JUMP)

@@ -17,7 +17,7 @@ from typing import Any
 
 import pytest
 import yaml
-from labs.bare_hosts import JUMP, Bare, BareHosts, hosts_of
+from labs.bare_hosts import DEBIAN_13, JUMP, Bare, BareHosts, hosts_of
 from labs.lab import Run, bootstrap, say, wait_for
 from loads import nats_client
 
@@ -80,7 +80,7 @@ def traces(hosts: BareHosts, node: str, unit: str) -> list[str]:
 @pytest.fixture(scope="module")
 def hosts(tmp_path_factory: pytest.TempPathFactory) -> Iterator[BareHosts]:
     folder = tmp_path_factory.mktemp("example")
-    made = BareHosts(ENV, "172.30.186.0/24", "172.30.186.5", folder / "keys")
+    made = BareHosts(ENV, "172.30.186.0/24", "172.30.186.5", folder / "keys", DEBIAN_13)
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("UTOPIA_STATE_DIR", str(folder / "state"))
         patch.chdir(shutil.copytree(paths.CHECKOUT / "examples/site", folder / "site"))
