@@ -21,8 +21,9 @@ from .spool import SEGMENT_BYTES, Spool, following
 Ask = Callable[[str], list[str]]
 BASE_FILE = "archive.json"
 _LOOK_SECONDS, _ARCHIVE_SECONDS = 0.25, 4.0
-# Its commit also writes the asynchronous commits before it to the disk.
-_POSITION = """SET synchronous_commit = local; SET statement_timeout = '20s';
+# Its commit also writes the asynchronous commits before it to the disk. In a pair, it waits for the standby, so a
+# thawed former primary cannot claim the time in which its successor has taken writes.
+_POSITION = """SET synchronous_commit = on; SET statement_timeout = '20s';
 SELECT concat_ws(' ', at, pg_walfile_name(at)) FROM pg_logical_emit_message(true, 'utopia', '') at"""
 _SWITCH = """SET statement_timeout = '20s';
 SELECT pg_walfile_name(pg_switch_wal()); SELECT pg_current_xact_id()"""

@@ -101,7 +101,7 @@ class Spool:
         draft = self._draft(segment.name)
         try:
             subprocess.run(["zstd", "-1", "--quiet", "--single-thread", segment, "-o", draft], check=True)
-            written = segment.stat().st_mtime_ns  # no later segment has a commit that was confirmed before
+            written = self._complete_until(segment)
             os.utime(draft, ns=(written, written))
             self._append(draft, following(segment.name))
         except (OSError, subprocess.CalledProcessError) as error:
@@ -121,6 +121,16 @@ class Spool:
             path, size = sizes.popitem()
             path.unlink(missing_ok=True)
             used -= size
+
+    def _complete_until(self, segment: Path) -> int:
+        """Return the time in ns before which no later segment has a confirmed commit.
+
+        A former primary finishes its last segment when it rejoins, long after its successor has begun to write.
+        """
+        written, led = segment.stat().st_mtime_ns, self.path.with_name("led")  # see pair/promoting.py
+        if "MEMBERS" not in os.environ:
+            return written
+        return min(written, led.stat().st_mtime_ns if led.exists() else 0)
 
     def _sizes(self) -> dict[Path, int]:
         found = {}

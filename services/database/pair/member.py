@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hmac
 import json
+import os
 import secrets
 import select
 import socket
@@ -210,12 +211,16 @@ class Member:
         return not self._is_first or _text(self._folders.root / _APPLIED) == self._settings()
 
     def _read(self) -> Records | None:
+        asked = time.time()
         try:
             self._seen = self._store.read()
         except OSError as error:
             self._say(f"warning: {error}", topic="store")
             time.sleep(_TURN_SECONDS / 2)
             return None
+        if self._seen.get("leader") == self._name:
+            with suppress(OSError):  # with an older time, the archive only claims less
+                os.utime(self._folders.root / LED, (asked, asked))
         return self._seen
 
     def _tell(self, seen: Records, *, waits: bool = False, leaving: bool = False) -> bool:

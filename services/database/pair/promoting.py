@@ -9,7 +9,7 @@ import os
 from pathlib import Path
 
 PAIR = "utopia-pair"  # in the server's folder, so each copy has it: the id of the pair that the folder belongs to
-LED = "led"  # beside that folder: this id, and the timeline
+LED = "led"  # beside that folder: this id, and the timeline. Its time is the last at which this member had the lock
 
 
 def write(file: Path, text: str) -> None:

@@ -6,6 +6,7 @@ import io
 import os
 import shutil
 import time
+from unittest import mock
 
 import pytest
 from labs import backup_data
@@ -15,6 +16,7 @@ from services.backup.data import applications
 from services.backup.data.agents import AgentError, Agents
 from services.database.archive import spool as spools
 from services.database.folders import Folders
+from services.database.pair.promoting import LED
 
 APP, SEGMENT = "shop/db", "0000000100000000000000FF"
 
@@ -73,6 +75,21 @@ def test_a_skipped_segment_is_a_gap(platform, spool):
     assert spools.following(SEGMENT) == "000000010000000100000000"
     spool.add(spool.folder / spools.following(SEGMENT))
     assert visit(platform)[0].items() >= {"open": False, "gap": True}.items()
+
+
+@pytest.mark.parametrize(("is_member", "led", "until"), [(False, 100, 200), (True, 100, 100), (True, None, 0)])
+def test_a_member_claims_no_time_after_it_had_the_lock(platform, spool, monkeypatch, is_member, led, until):
+    """A former primary finishes its last segment when it rejoins."""
+    spool.mark(SEGMENT)
+    for file, moment in ((segment := spool.path.with_name(SEGMENT), 200), (spool.path.with_name(LED), led)):
+        if moment:
+            file.touch()
+            os.utime(file, (moment, moment))
+    if is_member:
+        monkeypatch.setenv("MEMBERS", "db db-twin")
+    monkeypatch.setattr(spools, "subprocess", mock.Mock(run=lambda words, **_: words[-1].touch()))
+    spool.add(segment)
+    assert visit(platform)[1].until == until
 
 
 def test_an_entry_outlasts_a_crash_only_if_it_is_recorded(spool):
