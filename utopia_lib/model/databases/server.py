@@ -110,12 +110,7 @@ class Server:
             "ports": {"patroni": pair.API_PORT},
             "uses": [twin],
             # It passes for the primary and for a synchronous standby. Patroni restarts the server itself.
-            "health": {
-                **settings["health"],
-                "command": "test -e /dev/shm/database-ready",
-                "every": "2s",
-                "failures": 1000,
-            },
+            "health": {**settings["health"], "command": "test -e /dev/shm/database-ready", "every": "2s"},
             "config": {**settings["config"], pair.MEMBER: self.name, "MEMBERS": f"{self.name} {twin}"},
             "secrets": [PASSWORD, pair.STORE_PASSWORD],
             "labels": {**settings["labels"], STANDBY: " ".join(self.standby)},

@@ -78,7 +78,7 @@ def marathon(
             "portMappings": _ports(app),
             "volumes": _volumes(app),
         },
-        "healthChecks": [_check(app.health)] if app.health else [],
+        "healthChecks": [_check(app, app.health)] if app.health else [],
         "taskKillGracePeriodSeconds": app.update.stop,
         "upgradeStrategy": upgrade_strategy(0 if app.data else app.update.extra, count),
     }
@@ -250,13 +250,14 @@ def _volumes(app: Application) -> list[Json]:
     return [*data, *({"containerPath": path, "secret": name} for name, path in app.secrets.items() if path)]
 
 
-def _check(health: Health) -> Json:
+def _check(app: Application, health: Health) -> Json:
     """Return a check. The scheduler runs those for HTTP and TCP: the agent would send them inside the container."""
     timing = {
         "gracePeriodSeconds": health.start,
         "intervalSeconds": health.every,
         "timeoutSeconds": health.answer_seconds,
-        "maxConsecutiveFailures": health.failures,
+        # 0 is no limit. A member of a pair fails its check for as long as it copies the primary.
+        "maxConsecutiveFailures": 0 if labels.STANDBY in app.labels else health.failures,
     }
     if health.kind == "command":
         return {"protocol": "COMMAND", "command": {"value": health.command}, "delaySeconds": _FIRST_CHECK, **timing}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from services.console.records.spec import Spec
 from utopia_lib.model import definition
 from utopia_lib.model.databases import server, tags
 
@@ -19,6 +20,12 @@ def wanted(line):
 def test_the_file_of_a_member_is_valid():
     member = replace(ALONE, standby=("cart", "mail"))
     assert server.of(definition.read(member.file(), "", "")) == member
+
+
+def test_no_check_ends_a_member_while_it_copies_the_primary():
+    both = (definition.read(each.file(), "", "") for each in (replace(ALONE, standby=("cart",)), ALONE))
+    checks = [Spec(application=each).definition()["healthChecks"][0] for each in both]
+    assert [each["maxConsecutiveFailures"] for each in checks] == [0, 60]
 
 
 def test_only_members_have_patroni():
