@@ -12,7 +12,7 @@ import orjson
 
 from services.console.errors import AwayError, unchanged
 from services.console.explain import capacity
-from services.console.platform import drains, marathon, mesos
+from services.console.platform import drains, links, marathon, mesos
 from services.console.platform.context import Console
 from services.console.records import databases, pairs
 from services.console.records.actions import Kind
@@ -26,7 +26,7 @@ from services.console.settings import Settings
 from utopia_lib.model.databases import pair, server
 from utopia_lib.model.definition import Application
 from utopia_lib.model.definition.labels import STANDBY
-from utopia_lib.model.names import is_label
+from utopia_lib.model.names import is_label, some
 from utopia_lib.model.rules.book import ERROR
 from utopia_lib.model.rules.catalogue import QUOTA
 from utopia_lib.service import failover_store
@@ -146,10 +146,19 @@ async def _of_twin(console: Console, twin: Facts, spec: Spec, left: earlier.Left
     if twin.live is None and len(await hosts(console, wanted, [spec.host], needed)) < needed:
         cause = "it needs two agents with room for it, and that are not drained"
         return [Finding(_KEY, what, cause, ("ask an operator for another agent", _WITHOUT), http=409)]
+    if twin.live is None and (unlinked := await _without_links(console)):
+        cause = f"`utopia-links` leads applications to the primary, but does not report from {some(unlinked)}"
+        return [Finding(_KEY, what, cause, ("ask an operator to run it on all agents", _WITHOUT), http=409)]
     before = earlier.uses(earlier.with_use(left, app), app.team)
     ruling = await house.rule_on(console, twin, "deploy", wanted, changed=True, earlier=before)
     broken = (each for each in ruling.verdict.violations if (each.rule, each.level) == (QUOTA, ERROR))
     return [Finding(_KEY, what, each.brief, ("ask an operator for more quota", _WITHOUT)) for each in broken]
+
+
+async def _without_links(console: Console) -> list[str]:
+    known, agents = await asyncio.gather(links.read(console), mesos.slaves(console))
+    reporting = {*known.closed, *known.open} if known else set()
+    return sorted({each["hostname"] for each in agents if each.get("active")} - reporting)
 
 
 def _fits(spec: Spec, agent: mesos.Agent) -> bool:

@@ -11,6 +11,7 @@ from unittest import mock
 import pytest
 
 from services.console.errors import AwayError
+from services.console.platform.links import Links
 from services.console.records import pairs
 from services.console.records.spec import Spec
 from services.console.releases import standby
@@ -61,6 +62,14 @@ def test_what_a_standby_needs(world):
     world.read.side_effect = AwayError("The failover store", "no answer")
     assert "no majority" in refusal(None, spec())
     assert refusal(None, spec(standby=())) == "[]"
+
+
+def test_each_agent_needs_utopia_links(world, monkeypatch):
+    world.hosts.return_value = ["agent-1", "agent-2"]
+    agents = [{"hostname": f"agent-{number}", "active": number < 4} for number in range(1, 5)]
+    monkeypatch.setattr(standby.mesos, "slaves", mock.AsyncMock(return_value=agents))
+    monkeypatch.setattr(standby.links, "read", mock.AsyncMock(return_value=Links(closed=["agent-1"], open=["agent-2"])))
+    assert "does not report from agent-3'" in refusal(None, spec()).replace('"', "'")
 
 
 @pytest.mark.parametrize("after", [spec(standby=()), None])
