@@ -6,6 +6,7 @@ from unittest import mock
 
 import pytest
 
+from services.backup.archive import follower
 from services.backup.data import primaries
 from services.backup.data.applications import Application
 from utopia_lib.backups.errors import PartError
@@ -30,3 +31,13 @@ def test_the_folder_of_the_twin_is_saved_under_the_name_of_the_database():
 def test_no_copy_that_may_lack_rows_is_saved(report):
     with pytest.raises(PartError, match="neither member"):
         located(report, report)
+
+
+def test_the_last_wal_of_a_former_primary_is_fetched_before_it_is_healthy_again(monkeypatch):
+    first, twin = PAIR.members
+    app = replace(PAIR, members=(replace(first, serving=frozenset()), twin))
+    monkeypatch.setattr(follower, "Agents", mock.Mock())
+    monkeypatch.setattr(primaries, "located", lambda *_: twin)
+    monkeypatch.setattr(follower.Follower, "_drain", drain := mock.Mock())
+    assert follower.Follower(mock.Mock(), app)._primary() == twin
+    assert [each.args[0].folder for each in drain.mock_calls] == ["shop/db"]

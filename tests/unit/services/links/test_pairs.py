@@ -5,6 +5,8 @@ from __future__ import annotations
 import asyncio
 
 import pytest
+from aiohttp import web
+from aiohttp.test_utils import RawTestServer
 
 from services.links import primaries, ways
 from services.links.settings import Settings
@@ -57,3 +59,16 @@ def test_a_silent_primary_stays_until_the_other_member_leads(monkeypatch):
     monkeypatch.setattr(primaries, "_asked", asked)
     steps = [(True, False), (None, False), (None, False), (None, True), (False, False)]
     assert [look(*each) for each in steps] == ["a", "a", "a", "b", None]
+
+
+@pytest.mark.parametrize(("size", "is_primary"), [(100, True), (1 << 17, False)])
+def test_a_long_answer_of_a_member_is_not_read(monkeypatch, size, is_primary):
+    async def answer(_request):
+        return web.json_response({"state": "running", "role": "primary", "more": "x" * size})
+
+    async def ask():
+        async with RawTestServer(answer) as member:
+            return await primaries._asked("a", (member.host, member.port))
+
+    monkeypatch.setattr(primaries, "_SECONDS", 60)
+    assert asyncio.run(ask()) == ("a", is_primary)
