@@ -36,7 +36,9 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def _suspect(item: pytest.Item) -> None:
     """Record that a failed test may have left damage. `make test` has no time for a new cluster."""
     if item.get_closest_marker("local") and any(map(item.get_closest_marker, parts.LONG)):
-        item.config.stash[DAMAGED] = item.stash[DAMAGED] = True
+        item.config.stash[DAMAGED] = True
+        if "story" not in item.fixturenames:  # its next step needs what the earlier ones have built
+            item.stash[DAMAGED] = True
 
 
 @pytest.hookimpl(wrapper=True)
