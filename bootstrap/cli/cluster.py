@@ -19,6 +19,7 @@ from bootstrap.base.events import amount
 from bootstrap.base.report import Report
 from bootstrap.cli.shared import operation
 from bootstrap.operations import LOG
+from utopia_lib.model.names import some
 
 if TYPE_CHECKING:
     from bootstrap.phases import Options
@@ -39,6 +40,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     phases.add_argument("--from", dest="start", default="", metavar="PHASE", help="start with this phase")
     operation.add_names(parser, "--skip", "PHASE", "run all phases but these")
     operation.add_nodes(parser, "change and check only these nodes; also agent-[1:20] and 'edge-*'")
+    parser.add_argument("--all", action="store_true", help="also check the nodes that a change does not touch")
     operation.add_names(
         parser,
         "--restart-anyway",
@@ -97,6 +99,7 @@ def _run(args: argparse.Namespace, report: Report) -> ExitStatus:
         phases = select(made, only=args.only, start=args.start, skip=args.skip)
     options = Options(
         left_out=left_out,
+        checks_all=args.all,
         restart_anyway=args.restart_anyway,
         accept_downtime=args.accept_downtime,
         accept_switch=args.accept_switch,
@@ -182,7 +185,7 @@ def show(plan: Plan, outcome: Outcome, report: Report, *, limited: bool = False)
     for phase in outcome.phases:
         for warning in phase.result.warnings:
             report.line(f"{phase.name}: {warning}")
-    verdict = "done on the chosen nodes" if limited else "done"
+    verdict = "done on the chosen nodes" if limited else "done for this change" if outcome.untouched else "done"
     if any(phase.error for phase in outcome.phases):
         verdict = "failed"
     elif outcome.dead:
@@ -190,6 +193,9 @@ def show(plan: Plan, outcome: Outcome, report: Report, *, limited: bool = False)
     checks = [phase.result.notes[0] for phase in outcome.phases if phase.name == "verify" and phase.result.notes]
     result = ", ".join([verdict, *checks, f"{amount(outcome.changes, 'change')} in {clock(outcome.seconds)}"])
     report.heading(f"{plan.env}: {result}")
+    if outcome.untouched:
+        others = some(outcome.untouched)
+        report.line(f"not compared with the files: {others}. For all states and all checks: bootstrap cluster --all")
     report.line(f"log: {paths.state_dir(plan.env) / LOG}")
     ran = {phase.name for phase in outcome.phases}
     unapplied = [phase.name for phase in plan.phases if phase.kind == "role" and phase.name not in ran]

@@ -25,12 +25,14 @@ _STATES = {
     "dead": "dead",
     "unchecked": "not compared",
     "same": "without differences",
+    "untouched": "untouched and not compared",
 }
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options."""
     operation.add_nodes(parser, "compare only these nodes; also agent-[1:20] and 'edge-*'")
+    parser.add_argument("--all", action="store_true", help="also compare the nodes that a change does not touch")
 
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
@@ -47,7 +49,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     fresh.ensure(cluster, report)
     for warning in pinned_values.warnings(cluster):
         report.warning(warning)
-    with closing(Context(plan.make(cluster), report.progress, Options(changes_nodes=False))) as context:
+    options = Options(changes_nodes=False, checks_all=args.all or args.node is not None)
+    with closing(Context(plan.make(cluster), report.progress, options)) as context:
         drifts = survey.run(context, [node.name for node in cluster.nodes if node.name not in left_out])
     status, groups = status_of(drifts), changes.groups(drifts)
     if report.as_json:
@@ -62,6 +65,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     counts = Counter(drift.state for drift in drifts.values())
     parts = [f"{amount(counts[state], 'node')} {words}" for state, words in _STATES.items() if counts[state]]
     report.heading(f"{cluster.env}: {', '.join(parts)}")
+    if counts["untouched"]:
+        report.line("to compare all nodes: bootstrap diff --all")
     if counts["unchecked"]:
         report.line("next: correct what kept a node from being compared; then bootstrap diff")
     elif status is ExitStatus.DRIFT:

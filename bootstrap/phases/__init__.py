@@ -50,6 +50,7 @@ class Options:
     skips_dead: bool = False  # whether phase machines looks for dead nodes, and goes on without them
     changes_nodes: bool = True  # whether phases follow that absent nodes can make unsafe
     may_spare: bool = False  # whether this run applies all states, and needs nothing else of them (peers.py)
+    checks_all: bool = False  # whether it also checks the nodes that its change does not touch
     # Gets the batches that a roll has restarted, and the next one. An error stops the roll.
     before_restart: Callable[[Context, Phase, Sequence[Sequence[str]], Sequence[str]], None] | None = None
 
@@ -61,7 +62,7 @@ class Work:
     absent: frozenset[str] = frozenset()  # nodes that phases skip: they are dead, left out, or not created yet
     dead: Mapping[str, str] = field(default_factory=dict)  # those that were found not to answer, with the reason
     focus: frozenset[str] | None = None  # the only phases of roles with work, if phase salt found out
-    spared: frozenset[str] = frozenset()  # nodes that only needed the new lists of nodes
+    spared: frozenset[str] = frozenset()  # nodes that the change does not touch, or only with new lists of nodes
     settled: bool = False  # all states hold: phases of roles apply none
     marks: Mapping[str, str] = field(default_factory=dict)  # node -> what it has applied, if this run succeeds
 

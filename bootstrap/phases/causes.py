@@ -65,12 +65,13 @@ def explain_checks(context: Context, verdict: Verdict, error: OperatorError) -> 
     nodes = [check.node for check in verdict.failed if check.node]
     nodes += [node.name for check in verdict.failed if not check.node for node in context.cluster.with_role(check.role)]
     reasons = [check.why for check in verdict.failed] or ["\n".join(verdict.broken)]
+    has_applied_all = context.options.may_spare and not context.work.spared
     if all(_PASSING.search(why) for why in reasons):
         error.cause, error.next_step = "checks ran out of time or lost a connection", f"bootstrap status; {_AGAIN}"
-    elif context.options.may_spare and verdict.failed:  # it has applied all states
+    elif has_applied_all and verdict.failed:
         error.cause = "this run has applied all files, so another one does not repair this"
         error.next_step = "correct what the lines report; bootstrap status may show more; bootstrap verify checks again"
-    add_broken_units(context, nodes, error, advise=context.options.may_spare)
+    add_broken_units(context, nodes, error, advise=has_applied_all)
     error.lines = (*error.lines, *(f"warning: {warning}" for warning in verdict.warnings))
 
 

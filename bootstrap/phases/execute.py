@@ -71,13 +71,17 @@ class PhaseOutcome:
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """The result of a run. `dead`: the nodes that it should have changed and that did not answer, with the reason."""
+    """The result of a run. `dead`: the nodes that it should have changed and that did not answer, with the reason.
+
+    `untouched`: the nodes whose states it has not checked, because its change does not concern them.
+    """
 
     env: str
     seconds: float
     phases: tuple[PhaseOutcome, ...]
     skipped: tuple[str, ...]
     dead: Mapping[str, str] = field(default_factory=dict)
+    untouched: tuple[str, ...] = ()
 
     @property
     def changes(self) -> int:
@@ -109,6 +113,7 @@ class Outcome:
             "phases": [phase.as_json() for phase in self.phases],
             "skipped": list(self.skipped),
             "dead": dict(self.dead),
+            "untouched": list(self.untouched),
         }
 
 
@@ -157,7 +162,8 @@ def execute(plan: Plan, phases: Sequence[Phase], context: Context, journal: Jour
     refused = any(each.error and each.name == "machines" for each in outcomes)  # its error names the dead nodes
     dead = {node: why for node, why in context.dead.items() if node not in context.options.left_out}
     dead = dead if context.options.skips_dead and not refused else {}
-    outcome = Outcome(plan.env, time.monotonic() - started, tuple(outcomes), skipped, dead)
+    untouched = tuple(sorted(context.work.spared))
+    outcome = Outcome(plan.env, time.monotonic() - started, tuple(outcomes), skipped, dead, untouched)
     journal.write("run-end", **{key: value for key, value in outcome.as_json().items() if key != "phases"})
     return outcome
 

@@ -19,15 +19,20 @@ def is_worthwhile(context: Context) -> bool:
     return bool(context.options.left_out) and len(context.cluster.nodes) - len(context.options.left_out) <= FEW_NODES
 
 
-def find(context: Context, nodes: Sequence[str]) -> frozenset[str] | None:
-    """Return the names of the phases that may change these nodes; None if that is unknown."""
+def find(context: Context, nodes: Sequence[str], settings: Iterable[str] = ()) -> frozenset[str] | None:
+    """Return the names of the phases that may change these nodes; None if that is unknown.
+
+    `settings`: those that have changed. Their components are applied even if the dry run shows nothing.
+    """
     answers = context.salt.ask(nodes, "dry_run.states", context.state_sums, timeout=_SECONDS).values
-    return affected(context.plan.phases, nodes, [answers.get(node) for node in nodes])
+    return affected(context.plan.phases, nodes, [answers.get(node) for node in nodes], settings)
 
 
-def affected(phases: Sequence[Phase], nodes: Collection[str], answers: Iterable[object]) -> frozenset[str] | None:
+def affected(
+    phases: Sequence[Phase], nodes: Collection[str], answers: Iterable[object], settings: Iterable[str] = ()
+) -> frozenset[str] | None:
     """Return the phases with a state that does not hold, and all that come after them: one change can cause another."""
-    differing: set[str] = set()
+    differing = set(settings)  # like the name of a state file, each starts with its component
     for states in answers:
         if not isinstance(states, Mapping) or not states:
             return None

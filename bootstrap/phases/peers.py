@@ -39,7 +39,7 @@ def take_marks(context: Context, served: Files) -> tuple[dict[str, str], list[st
     shared = files_hash({path: served[path] for path in paths})
     marks = {node: files_hash({shared: served[f"{PILLAR}/nodes/{node}.sls"]}) for node in context.plan.node_pillar}
     kept = {node: mark for node, mark in marks.items() if mark in before or node not in context.options.left_out}
-    return kept, [node for node, mark in marks.items() if mark in before]
+    return kept, [node for node, mark in marks.items() if mark in before and not context.options.checks_all]
 
 
 def keep_marks(context: Context) -> None:

@@ -22,12 +22,14 @@ from bootstrap.base.process import Result
 from bootstrap.phases import (
     Context,
     PhaseResult,
+    Work,
     causes,
     focus,
     key_record,
     peers,
     salt_wanted,
     switch,
+    touched,
     upgrade,
     wireguard,
 )
@@ -92,7 +94,10 @@ class _Bootstrap:
         pinned_values.keep(self.context.cluster)
         self.context.share_state()  # first, so that no interruption loses a secret that a node has
         upgrade.begin(self.context)
+        is_whole = self.context.options.may_spare and not self.context.work.absent
+        change = touched.find(self.context, wanted) if is_whole else None
         marks, converged = peers.take_marks(self.context, wanted.served)
+        marks |= touched.marks(wanted) if is_whole else {}
         upgrading = bool(self.context.cluster.upgrade_from)  # a fingerprint does not show an older Salt
         steady = prints and not upgrading and not salt_master.difference({**wanted.master, **wanted.tls}, seen).files
         # These nodes report their fingerprints in the job that sends the new lists.
@@ -121,10 +126,21 @@ class _Bootstrap:
         if dry_run and focus.is_worthwhile(self.context):
             self.progress("", f"checking all states of {brief(self.nodes)}")
             work = replace(work, focus=focus.find(self.context, self.nodes))
+        elif dry_run and change and not wrong and not self.restarted:  # a wrong minion may be on a new machine
+            work = self._narrowed(work, change)
         elif dry_run and not any(self.changes.values()):
             self.progress("", f"checking all states of {brief(self.nodes)}")
             work = replace(work, settled=changes_nothing(self.nodes, self.context.salt, self.context.state_sums))
         return PhaseResult(changes=self.changes, warnings=tuple(self.warnings), work=work)
+
+    def _narrowed(self, work: Work, change: touched.Touched) -> Work:
+        """Return the work for the changed settings, or all of it if the dry run cannot tell."""
+        if len(change.nodes) > focus.FEW_NODES:
+            return work
+        self.progress("", f"checking all states of {brief(change.nodes)}, for {brief(change.settings)}")
+        if phases := focus.find(self.context, change.nodes, change.settings):
+            return replace(work, focus=phases, spared=frozenset(self.nodes).difference(change.nodes))
+        return work
 
     def _repair(self, nodes: Sequence[str], wanted: Wanted) -> None:
         """Check these minions of a running master, and correct the wrong ones."""

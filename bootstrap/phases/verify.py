@@ -1,4 +1,4 @@
-"""Phase `verify`: run the checks of all roles on every node that is not absent."""
+"""Phase `verify`: run the checks of all roles, or of those with work, on every node that is not absent."""
 
 from __future__ import annotations
 
@@ -13,7 +13,8 @@ from bootstrap.topology.plan import Phase
 
 def run(context: Context, phase: Phase) -> PhaseResult:
     """Raise VerifyError with the failed checks."""
-    roles, nodes = (focus.roles(context), phase.nodes) if context.options.left_out else ((), ())
+    roles = focus.roles(context) if context.work.focus else ()
+    nodes = phase.nodes if context.options.left_out else ()  # a change can break its clients on spared nodes
     if roles:  # states and formulas come after all roles, so the change of a role can break them
         roles = (*roles, *(each.component for each in context.cluster.after_roles))
     verdict = verification.verify(

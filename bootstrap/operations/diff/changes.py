@@ -36,7 +36,7 @@ class Change:
 
 @dataclass(frozen=True, slots=True)
 class Drift:
-    """What differs on a node. `state`: same, differs, new, dead or unchecked. `detail`: why, for the last two."""
+    """What differs on a node. `state`: same, differs, new, dead, unchecked or untouched. `detail`: why."""
 
     state: str
     changes: tuple[Change, ...] = ()

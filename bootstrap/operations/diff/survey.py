@@ -18,7 +18,7 @@ from bootstrap.health.diagnosis import masks
 from bootstrap.health.mesos import AGENT
 from bootstrap.operations.diff import changes, lines
 from bootstrap.operations.diff.changes import Change, Drift
-from bootstrap.phases import Context, key_record, pinned, presence, salt_wanted
+from bootstrap.phases import Context, key_record, pinned, presence, salt_wanted, touched
 from bootstrap.phases.live import identity
 from bootstrap.salt import files as salt_files
 from bootstrap.salt import install as salt_install
@@ -78,8 +78,18 @@ class _Survey:
         self.drains = self._drains()
 
     def run(self) -> dict[str, Drift]:
-        self.context.progress(PHASE, f"comparing {amount(len(self.nodes), 'node')}")
-        found = self.context.hosts.each(self.nodes, self._node)
+        """Compare the nodes that read the changed settings. Without a difference there, compare all others too."""
+        change = touched.find(self.context, self.wanted) if len(self.nodes) == len(self.context.cluster.nodes) else None
+        found = self._compare(change.nodes) if change else {}
+        others = [node for node in self.nodes if node not in found]
+        if change and any(drift.state == "differs" for drift in found.values()):
+            detail = f"no state here reads {some(change.settings)}"
+            return found | dict.fromkeys(others, Drift("untouched", detail=detail))
+        return found | self._compare(others)
+
+    def _compare(self, nodes: Sequence[str]) -> dict[str, Drift]:
+        self.context.progress(PHASE, f"comparing {amount(len(nodes), 'node')}")
+        found = self.context.hosts.each(nodes, self._node)
         return {node: self._failed(each) if isinstance(each, OperatorError) else each for node, each in found.items()}
 
     def _node(self, node: str) -> Drift:

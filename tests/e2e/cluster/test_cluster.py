@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -33,6 +34,30 @@ def test_a_second_run_changes_nothing(local: Cluster) -> None:
     assert "what runs, and what needs attention" in out
     # On a busy machine, a service may need longer than the 3 s in which `status` reports.
     wait_for("all is healthy", healthy, within=180)
+
+
+def test_one_setting_reaches_only_its_nodes_and_a_full_run_finds_drift_elsewhere(
+    local: Cluster, variant: Callable[..., str]
+) -> None:
+    """It needs a complete run before it, as that of the previous test or of the fixture."""
+    changed = variant(SPEC, lambda topology: topology["settings"]["haproxy"].update(max_connections=3900))
+    others = sorted(node.name for node in local.nodes if node.name != "edge-1")
+    drift = "grep -c drift /etc/security/limits.d/60-utopia.conf"
+    on_node("agent-2", "echo '# drift' >>/etc/security/limits.d/60-utopia.conf")
+    try:
+        diff = bootstrap("diff", "--env", changed, "--json").expect(ExitStatus.DRIFT)
+        states = {group["state"]: sorted(group["nodes"]) for group in diff.document["groups"]}
+        assert states == {"differs": ["edge-1"], "untouched": others}
+        run = bootstrap("cluster", "--env", changed, "--json").expect()
+        assert run.document["untouched"] == others
+        assert '"maxconn": 3900' in on_node("edge-1", "cat /etc/utopia-router/config.json")
+        assert on_node("agent-2", drift) == "1"
+    finally:
+        full = bootstrap("cluster", "--env", SPEC, "--all", "--json")
+    assert full.expect().document["untouched"] == []
+    assert on_node("agent-2", drift, check=False) == "0"
+    phases = ", ".join(f"{each['name']} {each['seconds']:.1f}" for each in run.document["phases"] if each["seconds"])
+    say(f"one setting: diff {diff.seconds:.1f} s, cluster {run.seconds:.1f} s ({phases}), --all {full.seconds:.1f} s")
 
 
 @pytest.mark.nightly

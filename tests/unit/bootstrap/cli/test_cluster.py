@@ -59,3 +59,11 @@ def test_a_failed_run_ends_with_its_log(capsys: pytest.CaptureFixture[str]) -> N
     lines, err = ending(capsys, Outcome("local", 4, (failed,), ("verify",)))
     assert err.startswith("error: no return from agent-1")
     assert lines[0] == "local: failed, 0 changes in 0:04" and lines[1].startswith("log: ")
+
+
+def test_a_run_for_one_change_names_what_it_has_not_checked(capsys: pytest.CaptureFixture[str]) -> None:
+    outcome = Outcome("small", 4, PHASES[1:], (), untouched=("agent-1", "control-1"))
+    lines, _ = ending(capsys, outcome, "small")
+    assert lines[0].startswith("small: done for this change, ")
+    assert "agent-1, control-1" in lines[1] and lines[1].endswith("bootstrap cluster --all")
+    assert outcome.as_json()["untouched"] == ["agent-1", "control-1"]

@@ -39,3 +39,17 @@ def test_no_run_is_advised_while_a_node_is_not_compared(tmp_path, monkeypatch, c
     monkeypatch.setattr("bootstrap.operations.diff.survey.run", lambda *_: drifts)
     assert cli.main(["diff"]) == 22
     assert capsys.readouterr().out.splitlines()[-1].startswith("next: correct ")
+
+
+@pytest.mark.parametrize(("words", "checks_all"), [([], False), (["--all"], True), (["--node", "*"], True)])
+def test_untouched_nodes_are_named_with_the_command_for_them(tmp_path, monkeypatch, capsys, words, checks_all):
+    def run(context, _nodes):
+        assert context.options.checks_all == checks_all
+        return {"admin-1": Drift("untouched", detail="no state here reads a.b"), "agent-1": Drift("differs")}
+
+    monkeypatch.setenv("UTOPIA_STATE_DIR", str(tmp_path))
+    monkeypatch.setattr("bootstrap.operations.diff.survey.run", run)
+    assert cli.main(["diff", "--env", "small", *words]) == 22
+    lines = capsys.readouterr().out.splitlines()
+    assert lines[:2] == ["admin-1", "  untouched and not compared: no state here reads a.b"]
+    assert lines[-2] == "to compare all nodes: bootstrap diff --env small --all"

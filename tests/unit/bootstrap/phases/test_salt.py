@@ -14,7 +14,7 @@ from bootstrap.base import paths
 from bootstrap.base.errors import SaltError, UnreachableError
 from bootstrap.base.process import Result
 from bootstrap.operations.rotation import key_rotation
-from bootstrap.phases import Options, Work, salt_wanted
+from bootstrap.phases import Options, Work, salt_wanted, touched
 from bootstrap.phases import salt as phase_salt
 from bootstrap.phases.first_run import FirstRun
 from bootstrap.salt import files as salt_files
@@ -230,6 +230,45 @@ def test_without_new_lists_each_node_of_a_large_cluster_is_asked_once(grown: Any
     del grown.context.state_files[salt_files.PEERS]
     run(grown)
     assert grown.salt.asked == list(grown.phase.nodes)
+
+
+@pytest.fixture
+def edited(lab: Any, monkeypatch: pytest.MonkeyPatch) -> Any:
+    """Return a lab in which only a setting of agent-1 has changed. `states`: the answer to its dry run."""
+    ask = lab.salt.ask
+    lab.states = {"a": {"result": True, "changes": {}, "__sls__": "base.config"}}
+
+    def asked(nodes: Any, function: str, *arguments: Any, **options: Any) -> Any:
+        if function == "dry_run.states":
+            return Answers(dict.fromkeys(nodes, lab.states))
+        return ask(nodes, function, *arguments, **options)
+
+    monkeypatch.setattr(lab.salt, "ask", asked)
+    monkeypatch.setattr(touched, "find", lambda *_: touched.Touched(("utopia-links.closed",), ("agent-1",)))
+    lab.context.options = Options(may_spare=True)
+    lab.hosts.inspected += f"\n644 {salt_files.PILLAR}/cluster.sls"
+    monkeypatch.setattr(phase_salt.switch, "begin", lambda _context: [])
+    return lab
+
+
+def test_a_changed_setting_leaves_work_only_for_its_role_on_its_nodes(edited: Any) -> None:
+    work = run(edited).work
+    phases = [phase for phase in edited.context.plan.phases if phase.kind in ("role", "firewall")]
+    assert {phase.name: nodes for phase in phases if (nodes := work.nodes_of(phase))} == {"mesos-agent": ("agent-1",)}
+    assert work.spared == set(edited.phase.nodes) - {"agent-1"}
+    assert "utopia-links.closed" in work.marks
+
+
+@pytest.mark.parametrize("doubt", ["wrong minion", "no dry run", "some phases", "absent node"])
+def test_in_doubt_a_changed_setting_spares_nothing(edited: Any, doubt: str) -> None:
+    if doubt == "wrong minion":
+        edited.salt.prints["control-1"] = {**edited.right["control-1"], "loaded": "other"}
+    edited.states = ["does not render"] if doubt == "no dry run" else edited.states
+    edited.context.options = Options(may_spare=doubt != "some phases")
+    edited.context.work = Work(absent=frozenset(["control-1"] if doubt == "absent node" else []))
+    work = run(edited).work
+    assert (work.focus, work.spared, work.settled) == (None, frozenset(), False)
+    assert ("utopia-links.closed" in work.marks) == (doubt in ("wrong minion", "no dry run"))
 
 
 def test_states_are_not_checked_if_no_role_follows(lab: Any) -> None:

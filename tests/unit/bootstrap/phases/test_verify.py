@@ -10,7 +10,7 @@ import pytest
 
 from bootstrap.contracts import verification
 from bootstrap.health import log_probe
-from bootstrap.phases import Options, verify
+from bootstrap.phases import Options, Work, verify
 
 
 def notes(monkeypatch: pytest.MonkeyPatch, with_logs: bool) -> tuple[str, ...]:
@@ -18,7 +18,9 @@ def notes(monkeypatch: pytest.MonkeyPatch, with_logs: bool) -> tuple[str, ...]:
     cluster = SimpleNamespace(env="lab", with_role=lambda role: ["node"] if with_logs and role == "logs" else [])
     monkeypatch.setattr(verification, "verify", lambda _cluster, _tell, **_which: verdict)
     monkeypatch.setattr(verify, "_risks", lambda _cluster: [])
-    context: Any = SimpleNamespace(cluster=cluster, options=Options(), dead={}, progress_of=lambda _phase: None)
+    context: Any = SimpleNamespace(
+        cluster=cluster, options=Options(), work=Work(), dead={}, progress_of=lambda _phase: None
+    )
     return verify.run(context, SimpleNamespace(name="verify")).notes  # type: ignore[arg-type]
 
 
