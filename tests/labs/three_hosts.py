@@ -157,7 +157,7 @@ class Incident:
 
         def advice() -> re.Match[str] | None:
             done = shop.app.attempt(f"why -a {DATABASE}")
-            return re.search(r"utopia (database restore .*--to \S+)", done.stdout) if done.returncode else None
+            return re.search(r"utopia (database restore .*--to (?!HOST)\S+)", done.stdout) if done.returncode else None
 
         words = lab.wait_for("the command for the database", advice, within=PATIENCE, every=3)[1]
         asked = time.time()
