@@ -28,6 +28,10 @@ class _Handler(SequentialThreadingHandler):  # type: ignore[misc]  # kazoo has n
             return waiting, [], []
         return super().select(reading, writing, errors, timeout)
 
+    def create_connection(self, *, timeout: float, **more: Any) -> Any:
+        """Return a socket. kazoo would give one dead server the session's whole time, and so lose the session."""
+        return super().create_connection(timeout=timeout / ATTEMPTS, **more)
+
 
 class _Client(KazooClient):  # type: ignore[misc]  # kazoo has no types
     """Also joins an ensemble that has lost its data, or was restored from a backup.
