@@ -131,6 +131,20 @@ async def slow_agent_keeps_its_instances(world):
 
 
 @scenario
+async def slow_agent_delays_no_replacement(world):
+    """An agent whose login reaches the new master too early tries again only after some seconds."""
+    await succeeds(world.ana.deploy(CART, "good-2", instances=3))
+    world.network.split(AGENTS[0], world.sockets.addresses, 60)
+    world.mesos.fail_over(*AGENTS[:2])
+    await asyncio.sleep(15)
+    world.mesos.register(AGENTS[1])
+    await asyncio.sleep(12)
+    assert sum(each.host != AGENTS[0] for each in world.mesos.of(CART)) == 3
+    await asyncio.sleep(35)
+    world.mesos.register(AGENTS[0])
+
+
+@scenario
 async def most_agents_are_silent_after_an_election(world):
     await succeeds(world.ana.deploy(CART, "good-2", instances=3))
     before = set(world.mesos.containers)

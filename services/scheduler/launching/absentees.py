@@ -87,10 +87,12 @@ class Absentees:
             self._released()
         if not was_known:
             self._released()
+        # The silence counts from the first round, because a living agent may need many seconds to register.
+        doubtful = [each for agent_id, each in self._expected.items() if agent_id not in self._given_up]
+        silent = await self._silence.lost(doubtful, self._registered)
         # If most agents are missing, the master itself may be cut off, and the rest has no room for their tasks.
         if len(self._expected) <= len(self._registered):
-            doubtful = [each for agent_id, each in self._expected.items() if agent_id not in self._given_up]
-            for agent in await self._silence.lost(doubtful, self._registered):
+            for agent in silent:
                 log.warning("%s is silent, and has not registered with the new master: it is lost", agent["hostname"])
                 self._given_up.add(agent["id"])
                 self._lost(agent["id"])
