@@ -6,6 +6,7 @@ import asyncio
 import re
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 from services.console.errors import AwayError
@@ -17,6 +18,7 @@ Json = Mapping[str, Any]
 Spans = tuple[tuple[int, int], ...]  # first and last, both included
 SCALARS = ("cpus", "mem", "disk", "gpus")
 NO_ACCESS = "this console has no access to it"
+_NEXT_MASTER_SECONDS = 0.5
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +75,9 @@ async def slaves(console: Console) -> list[Json]:
     mesos = console.mesos
     if mesos is None:
         raise AwayError("Mesos", NO_ACCESS)
-    answer = await console.shared.get("agents", lambda: mesos.request("GET", "/master/slaves"))
+    # The last known leader may be frozen, and reports wait for less than one whole request.
+    ask = partial(mesos.request, "GET", "/master/slaves", seconds=_NEXT_MASTER_SECONDS, patient=True)
+    answer = await console.shared.get("agents", ask)
     if answer.status != 200 or not isinstance(answer.document, dict):
         raise AwayError("Mesos", f"it answered with status {answer.status}")
     return list(answer.document.get("slaves", ()))

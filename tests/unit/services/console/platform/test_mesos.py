@@ -2,11 +2,18 @@
 
 from __future__ import annotations
 
+import asyncio
+import socket
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from aiohttp import web
+from aiohttp.test_utils import RawTestServer
 
-from services.console.platform.mesos import Agent, address, agents, roles
+from services.console.platform import service
+from services.console.platform.mesos import Agent, address, agents, roles, slaves
+from services.console.platform.shared import Shared
 
 
 def scalar(name: str, value: float, **more: Any) -> dict[str, Any]:
@@ -63,3 +70,25 @@ def test_disconnected_agents_have_no_free_resources() -> None:
 def test_reservations(definition: dict[str, Any], free: float) -> None:
     (agent,) = agents([DOCUMENT], roles(definition))
     assert agent.free["mem"] == free
+
+
+def test_a_frozen_former_leader_is_not_awaited():
+    """Reports give up before its request does, and would then name no host for a restore."""
+
+    async def handle(_):
+        return web.json_response({"slaves": [DOCUMENT]})
+
+    async def read():
+        async with RawTestServer(handle) as leader:
+            masters = service.Service(
+                "Mesos", [f"http://127.0.0.1:{frozen.getsockname()[1]}", str(leader.make_url(""))]
+            )
+            try:
+                return await asyncio.wait_for(
+                    slaves(SimpleNamespace(mesos=masters, shared=Shared())), service.SECONDS - 1
+                )
+            finally:
+                await masters.close()
+
+    with socket.create_server(("127.0.0.1", 0)) as frozen:
+        assert asyncio.run(read()) == [DOCUMENT]
