@@ -32,6 +32,13 @@ configure rsyslog:
         /usr/sbin/rsyslogd -N1 -iNONE -f
     - context: {{ context | json }}
 
+install the rotation of the log shipper:
+  file.managed:
+    - name: /usr/lib/utopia/log-shipper-rotate
+    - source: salt://rsyslog/files/rotate
+    - mode: '0755'
+    - makedirs: True
+
 install the preparation of the log shipper:
   file.managed:
     - name: /usr/lib/utopia/log-shipper-prepare

@@ -44,6 +44,7 @@ start rsyslog:
       - file: write the rsyslog unit
       - file: configure rsyslog
       - file: install the preparation of the log shipper
+      - file: install the rotation of the log shipper
       - file: create the folder of the log shipper
 
 wait until rsyslog is ready:

@@ -1,22 +1,23 @@
 """Take over the lines that rsyslog sets aside because their application writes more than its share.
 
 rsyslog appends them to one file, which it rotates once. Each message there is "\\nCONTAINER RECORDS\\t\\n".
+salt/rsyslog/files/rotate reads our positions. If it deletes unread messages, it appends "\\nlost LINES APP\\t\\n".
 """
 
-import json
+import hashlib
 import os
 import re
-import zlib
 from collections import defaultdict
 from contextlib import suppress
 from pathlib import Path
 from typing import BinaryIO
 
-from services.node.log_watch.canary_rescue import Rescue
+from services.node.log_watch.canary_rescue import Rescue, app_in
 from utopia_lib.base import atomic
 
 _BATCH = 8 << 20  # bytes of one step
-_HEAD = 1 << 16
+_WINDOW = 4096  # bytes before a position, which identify its file
+_POSITION = re.compile(rb"(\d+) ([0-9a-f]{64})\n")
 _CONTAINER = re.compile(rb"[0-9a-f-]{1,64}")
 _KEPT = 4  # positions
 
@@ -26,10 +27,10 @@ class Excess:
 
     def __init__(self, shipper: Path, state: Path, rescue: Rescue) -> None:
         self._files, self._state, self._rescue = (shipper / "excess.1", shipper / "excess"), state, rescue
-        self._positions: dict[str, int] = {}
+        self._positions: list[tuple[int, bytes]] = []
         self.is_busy = False
-        with suppress(FileNotFoundError, ValueError):  # reading again does no harm
-            self._positions = json.loads(state.read_bytes())
+        with suppress(FileNotFoundError):  # reading again does no harm
+            self._positions = [(int(at), digest) for at, digest in _POSITION.findall(state.read_bytes())]
 
     def step(self) -> int:
         """Hold back new lines, and give the shipper some if it has room. Return the number of dropped lines."""
@@ -44,34 +45,38 @@ class Excess:
     def _take(self, path: Path) -> bool:
         try:
             with path.open("rb") as file:
-                if not (name := _identity(file)):
-                    return False
-                file.seek(self._positions.get(name, 0))
+                before = max((each for each in self._positions if each == _position(file, each[0])), default=(0, b""))
+                file.seek(before[0])
                 rows = file.readlines(_BATCH)
+                if rows and not rows[-1].endswith(b"\n"):  # it is being written
+                    rows.pop()
+                if not any(row.strip() for row in rows):  # every file starts with an empty row
+                    return False
+                after = _position(file, before[0] + sum(map(len, rows)))
         except FileNotFoundError:
             return False
-        if rows and not rows[-1].endswith(b"\n"):  # it is being written
-            rows.pop()
-        if not rows:
-            return False
+        self._hand_over(rows)
+        self._positions = [*(each for each in self._positions if each != before), after][-_KEPT:]
+        text = "".join(f"{at} {digest.decode()}\n" for at, digest in self._positions)
+        try:
+            atomic.write(self._state, text, mode=0o600, durable=False)
+        except OSError as error:
+            print(f"Cannot write {self._state}: {error.strerror}. Some lines may be read again, or count as dropped.")
+        return True
+
+    def _hand_over(self, rows: list[bytes]) -> None:
         messages = defaultdict(list)
         for row in rows:
             if row.endswith(b"\t\n"):  # a kill has torn any other, and rsyslog reads that again
                 container, _, records = row[:-2].partition(b" ")
                 messages[container].append(records)
+        for note in messages.pop(b"lost", ()):
+            self._rescue.drop(app_in(note), int(note.partition(b" ")[0]))
         for container, own in messages.items():
             self._rescue.hold_back(container.decode() if _CONTAINER.fullmatch(container) else "0", own)
-        position = self._positions.pop(name, 0) + sum(map(len, rows))
-        self._positions = dict([*self._positions.items(), (name, position)][-_KEPT:])
-        try:
-            atomic.write(self._state, json.dumps(self._positions), mode=0o600, durable=False)
-        except OSError as error:
-            print(f"Cannot write {self._state}: {error.strerror}. After a restart, some lines are read again.")
-        return True
 
 
-def _identity(file: BinaryIO) -> str:
-    """Return a name that survives the rotation, or nothing before the first message. Inodes are used again."""
-    head = file.readline(_HEAD) + file.readline(_HEAD)
-    is_whole = head.count(b"\n") == 2 or len(head) >= _HEAD
-    return f"{os.fstat(file.fileno()).st_ino}-{zlib.crc32(head)}" if is_whole else ""
+def _position(file: BinaryIO, at: int) -> tuple[int, bytes]:
+    """Return an offset with a digest of the bytes before it. It survives the rotation, but not a lost write."""
+    window = os.pread(file.fileno(), min(at, _WINDOW), max(0, at - _WINDOW))
+    return at, hashlib.sha256(window).hexdigest().encode()

@@ -51,7 +51,8 @@ def _lines(rows: bytes) -> int:
     return rows.count(b"\n") + rows.count(b'},{"log":"')
 
 
-def _app_in(records: bytes) -> str:
+def app_in(records: bytes) -> str:
+    """Return the first application that records name, or an empty text."""
     named = _APP.search(records)
     return named[1][:200].decode(errors="replace") if named else ""
 
@@ -69,7 +70,7 @@ class _Log:
     @property
     def app(self) -> str:
         """Return the application that has written it, or an empty text."""
-        self._app = self._app or _app_in(os.pread(self.descriptor, _PIECE, 0))
+        self._app = self._app or app_in(os.pread(self.descriptor, _PIECE, 0))
         return self._app
 
     def rest(self) -> Iterator[bytes]:
@@ -110,15 +111,16 @@ class Rescue:
         for key, log in list(self._logs.items()):
             found = os.fstat(log.descriptor)
             possible = [each for each in self._positions[found.st_ino] - log.stale if each <= found.st_size]
+            before = log.position
             if log.kind != _HELD:
                 log.position = min(max([log.position, *possible]), found.st_size)
             self.unread += found.st_size - log.position
             if log.kind == _HELD or found.st_size - log.position > _CHUNK:
                 self.behind.add(log.app)
             if not found.st_nlink:
-                self._drop(log.app, self._copy(log))
+                self.drop(log.app, self._copy(log))
                 os.close(self._logs.pop(key).descriptor)
-            elif log.position < found.st_size:
+            elif before < found.st_size:
                 log.unread_at = time.monotonic()
             elif log.path.parent == self._folder and time.monotonic() - log.unread_at >= LINGER_SECONDS:
                 self._delete(key)
@@ -133,14 +135,14 @@ class Rescue:
 
     def hold_back(self, container: str, messages: Sequence[bytes]) -> None:
         """Keep messages until the shipper has room. `update` enforces the limit."""
-        app = _app_in(messages[0])
+        app = app_in(messages[0])
         start = f"{container}.{zlib.crc32((app or container).encode()):08x}"
         rows = [part + b"\n" for each in messages for part in canary_parts.of(each)]
         first = size = 0
         for end, row in enumerate(rows, 1):
             if (size := size + len(row)) >= _PIECE or end == len(rows):
                 if not self._append(start, _HELD, piece := b"".join(rows[first:end])):
-                    self._drop(app, _lines(piece))
+                    self.drop(app, _lines(piece))
                 first, size = end, 0
 
     def has_room(self, coming: int = 0) -> bool:
@@ -186,7 +188,8 @@ class Rescue:
             self._growing[start, kind] = path
         return True
 
-    def _drop(self, app: str, lines: int) -> None:
+    def drop(self, app: str, lines: int) -> None:
+        """Count lost lines for the next `update`."""
         self._dropped += lines
         if lines and app:
             self.losers.add(app)
@@ -245,7 +248,7 @@ class Rescue:
             copies[app].sort()
             _, key, size = copies[app].pop(0)
             taken[app] -= size
-            self._drop(self._logs[key].app, self._logs[key].unread_lines())
+            self.drop(self._logs[key].app, self._logs[key].unread_lines())
             self._delete(key)
 
     def _delete(self, key: tuple[int, int]) -> None:

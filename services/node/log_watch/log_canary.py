@@ -107,7 +107,7 @@ def main() -> None:
         counters = Counters(**json.loads(_COUNTERS.read_bytes()))
     watch = Watch(config["logs"])
     rescue = Rescue(Path("/var/lib/log-canary/runs"), Path(config["shipper"]), config["rescue_megabytes"] << 20)
-    excess = Excess(Path(config["shipper"]), Path("/var/lib/log-canary/excess.json"), rescue)
+    excess = Excess(Path(config["shipper"]), Path("/var/lib/log-canary/excess.positions"), rescue)
     check_at = written_at = -float("inf")
     unlinked: set[Path] = set()
     last: dict[str, Any] = {}
@@ -118,13 +118,14 @@ def main() -> None:
             counters.take_rescue(rescue, rescue.update(changed))
             unlinked = canary_tasks.link(changed | unlinked, Path("/var/lib/log-canary/tasks/runs"))
         counters.take_rescue(rescue, excess.step())
-        if now >= check_at:
+        if is_checked := now >= check_at:
             check_at = now + min(_CHECK_SECONDS, config["seconds"])
             counters.take(canary_access.read() if config["edge"] else canary_access.Access())
             # A line starts two programs. A slow machine writes fewer extra ones, and the regular ones on time.
             is_rested = now >= written_at + _CHECK_SECONDS * (slowness.FACTOR - 1)
             if is_due or (is_rested and (counters.dropped_at > written_at or counters.has_backlog(last))):
                 last, written_at = _write_line(counters, config), now
+        if is_checked or counters.dropped_at >= now:  # a restart must not forget a loss
             atomic.write(_COUNTERS, json.dumps(asdict(counters)), mode=0o644, durable=False)
         seconds = _EVENT_SECONDS if excess.is_busy else _EXCESS_SECONDS if config["logs"] else _CHECK_SECONDS
         if select.select([watch.descriptor], [], [], max(0, min(seconds, check_at - time.monotonic())))[0]:

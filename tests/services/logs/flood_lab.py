@@ -34,6 +34,9 @@ class Host:
 
     def start(self) -> None:
         self.shipper.start()
+        self.start_canary()
+
+    def start_canary(self) -> None:
         self.rescue = canary_rescue.Rescue(self._folder / "runs", self.shipper.buffer, self.limit)
         self._ending.clear()
         self._canary = threading.Thread(target=self._watch)
@@ -41,7 +44,7 @@ class Host:
 
     def _watch(self) -> None:
         watch = Watch([f"{self._folder}/containers/*"])
-        excess = Excess(self.shipper.buffer, self._folder / "excess.json", self.rescue)
+        excess = Excess(self.shipper.buffer, self._folder / "excess.positions", self.rescue)
         while not self._ending.wait(0.1):
             if changed := watch.changed():
                 self.dropped += self.rescue.update(changed)
@@ -49,6 +52,9 @@ class Host:
 
     def stop(self) -> None:
         self.shipper.stop()
+        self.stop_canary()
+
+    def stop_canary(self) -> None:
         self._ending.set()
         if self._canary:
             self._canary.join()

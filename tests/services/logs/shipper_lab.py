@@ -27,6 +27,7 @@ from bootstrap.base import paths
 HOST = "127.0.0.1"
 RENDERED = golden_files.of_node(golden_files.GOLDEN / "nodes", "local/agent-1")
 REPORT = paths.SALT / "rsyslog/files/report"
+ROTATE = paths.SALT / "rsyslog/files/rotate"
 FIRST = datetime(2026, 1, 1)
 CONTAINER = "0123456789ab" + "c" * 52
 
@@ -125,6 +126,8 @@ class Shipper:
         (folder / "rsyslog.conf").write_text(conf)
         self.limit(megabytes)
         (folder / "report").write_text(self._moved(REPORT.read_text()))
+        (folder / "rotate").write_text(self._moved(ROTATE.read_text()))
+        (folder / "rotate").chmod(0o755)
         self._process: subprocess.Popen[bytes] | None = None
         self._written = 0
 
@@ -136,6 +139,7 @@ class Shipper:
             "/var/lib/docker/containers": f"{self._folder}/containers",
             "/var/lib/log-shipper": f"{self.buffer}",
             "/var/lib/log-canary": f"{self._folder}",
+            "/usr/lib/utopia/log-shipper-rotate": f"{self._folder}/rotate",
             "/run/log-shipper": f"{self._folder}/run",
             'interval="10"': 'interval="1"',
         }

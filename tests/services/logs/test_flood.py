@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import os
 import signal
+from collections import Counter
 
 import pytest
 from flood_lab import USUAL, Host
@@ -65,6 +67,44 @@ def test_a_burst_arrives_whole_across_kills_rotations_and_an_outage(host, index)
     assert {line["message"].partition("\n")[2] for line in index.lines.values()} == {"\tat a.B.c", ""}
     assert host.dropped == 0
     eventually(lambda: not host.rescue.holds, SECONDS, "lines are still held back")
+
+
+def test_a_flood_without_the_canary_loses_only_its_own_lines_and_each_is_counted(host, index):
+    host.rotate_excess_at(400_000)
+    host.start()
+    host.write("/shop/early", 2200)  # the canary takes these, so they are no loss
+    eventually(lambda: host.has_read("/shop/early"), SECONDS, host.shipper.log_text)
+    runs = host.shipper.buffer.with_name("runs")
+    eventually(lambda: any(b'"2199 ' in path.read_bytes() for path in runs.glob("*.*")), SECONDS, "it is not held")
+    host.stop_canary()
+    for app, count, texts in (("/shop/burst", 1000, [USUAL]), ("/shop/loud", 15_000, ["Error: {}\n at b\n", USUAL])):
+        host.write(app, count, at=0, texts=texts)
+        eventually(lambda app=app: host.has_read(app), SECONDS, host.shipper.log_text)
+    assert sum(path.stat().st_size for path in host.shipper.buffer.glob("excess*")) < 1_100_000
+    index.start()
+    host.start_canary()
+
+    def counts():
+        lines = Counter(line["app"] for line in list(index.lines.values()) for _ in line["message"].splitlines())
+        return lines + Counter({"/shop/loud": host.dropped})
+
+    written = {"/shop/early": 2200, "/shop/burst": 1000, "/shop/loud": 22_500}
+    eventually(lambda: counts() == written and not host.rescue.holds, SECONDS, lambda: f"{counts()}, {host.dropped}")
+    assert host.rescue.losers == {"/shop/loud"}
+
+
+def test_a_burst_arrives_after_a_power_cut_has_shortened_the_excess(host, index):
+    index.start()
+    host.start()
+    host.write("/shop/before", 1000, at=0)
+    eventually(lambda: len(index.lines) == 1000, SECONDS, host.shipper.log_text)
+    host.stop()
+    os.truncate(host.shipper.buffer / "excess", 1000)
+    host.write("/shop/after", 1500, at=0)
+    host.shipper.start()
+    eventually(lambda: host.has_read("/shop/after"), SECONDS, host.shipper.log_text)
+    host.start_canary()
+    eventually(lambda: host.found("/shop/after") == list(range(1500)), SECONDS, lambda: f"{len(index.lines)} lines")
 
 
 def test_a_deleted_log_of_a_flood_waits_with_its_excess(host, index):
