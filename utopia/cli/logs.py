@@ -9,6 +9,7 @@ from utopia_lib.base.command_line import duration
 from utopia_lib.base.errors import Exit
 
 HELP = "Show the log lines of all instances, old and new"
+_BATCH = 500  # lines of one write
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
@@ -32,16 +33,25 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     console, app = context.console(args), context.app(args)
     query = {"since": args.since, "grep": args.grep, "release": args.release, "instance": args.instance}
     query |= {"process": args.process} if args.process else {}
-    for document in log_lines.read(console, app_path(app, "logs"), {**query, "follow": int(args.follow)}):
-        if document is LOST:
-            screen.remark("Connection lost. Reconnecting...")
-        elif document is BACK:
-            screen.remark("Connected again.")
-        elif "note" in document:
-            screen.remark(document["note"])
-        elif "mark" in document or "event" in document:
-            screen.remark(reports.log_event(document))
-        elif "text" in document:
-            screen.json(document)
-            screen.verbatim([reports.log_line(document)])
+    batch = _BATCH if args.since and not (args.follow or args.grep) else 1  # other lines can come slowly
+    waiting: list[str] = []
+    try:
+        for document in log_lines.read(console, app_path(app, "logs"), {**query, "follow": int(args.follow)}):
+            is_line = "text" in document and "event" not in document
+            if is_line:
+                screen.json(document)
+                waiting.append(reports.log_line(document))
+            if len(waiting) >= batch or not is_line:
+                full, waiting = waiting, []
+                screen.verbatim(full)
+            if document is LOST:
+                screen.remark("Connection lost. Reconnecting...")
+            elif document is BACK:
+                screen.remark("Connected again.")
+            elif "note" in document:
+                screen.remark(document["note"])
+            elif "mark" in document or "event" in document:
+                screen.remark(reports.log_event(document))
+    finally:
+        screen.verbatim(waiting)
     return Exit.OK

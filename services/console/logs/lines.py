@@ -44,10 +44,10 @@ class Wanted:
 
     def matches(self, text: str) -> bool:
         """Return whether a line contains the text. The index finds only lines that may contain it."""
-        return self.grep.lower() in text.lower()
+        return not self.grep or self.grep.lower() in text.lower()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)  # a frozen one takes much longer to create
 class Line:
     """A line of an instance. `moment`: its time with nanoseconds, as in the index."""
 

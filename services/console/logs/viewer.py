@@ -194,8 +194,11 @@ class Viewer:
 
     def _new(self, found: Iterable[Line]) -> list[Line]:
         """Return the lines that were not seen before. Forget those that will not be read again."""
-        new = [line for line in found if line.id not in self._seen and line.at >= self._begin]
-        self._seen.update((line.id, line.at) for line in new)
+        new = []
+        for line in found:
+            if line.id not in self._seen and (at := line.at) >= self._begin:
+                self._seen[line.id] = at
+                new.append(line)
         if len(self._seen) > _KEPT * 1.5:
             times = sorted(self._seen.values())
             self.skip(min(times[-_KEPT], min(times[-1], time.time()) - 3 * OVERLAP))

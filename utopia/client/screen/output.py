@@ -89,10 +89,9 @@ class Screen:
 
     def verbatim(self, lines: Iterable[str]) -> None:
         """Print lines that are not ours, such as a log or a value."""
-        if not self.as_json:
-            for line in lines:
-                self._write(sys.stdout, f"{harmless.coloured(line)}\n")
-                self._last = line
+        if not self.as_json and (given := list(lines)):
+            self._write(sys.stdout, "\n".join(map(harmless.coloured, given)) + "\n")
+            self._last = given[-1]
 
     def line(self, text: str = "") -> None:
         """Print one line for people."""
