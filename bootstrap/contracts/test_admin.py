@@ -126,7 +126,7 @@ def test_certificate_of_others_is_refused(node: Node, port: Callable[[str], int]
     """Clients that trust only public authorities reject these certificates"""
     public = ssl.create_default_context()
     for name in ("salt-api", "artifacts"):
-        connection = web.Connection(str(node.address), port(name), timeout=30, context=public)
+        connection = web.Connection(str(node.address), port(name), timeout=HTTP_SECONDS, context=public)
         with pytest.raises(ssl.SSLCertVerificationError):
             connection.request("GET", "/")
         connection.close()

@@ -25,10 +25,11 @@ from bootstrap.contracts.plugin import Selection
 from bootstrap.health import log_index, log_probe, self_check
 from bootstrap.health.net import Answer, Login, get
 from bootstrap.health.own_load import OWN_LOAD
+from bootstrap.salt import sleep
 from bootstrap.ssh import config as ssh_config
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import component_settings, firewall
-from bootstrap.topology.model import BASE_ROLE, Cluster, Node
+from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, Cluster, Node, salt_sleeps
 from bootstrap.topology.plan import Plan, make
 from bootstrap.topology.scraping import EXPORTER_ROLE, SCRAPE_SECRET
 from bootstrap.topology.sites import INGRESS
@@ -77,6 +78,8 @@ def start(
     chosen = {node.name for role in cluster.roles for node in selection.nodes(role)}
     base = component_settings.of(cluster, "base")
     command = node_facts.script([node.name for node in cluster.nodes], [*base["sysctl"], *base["sysctl_host"]])
+    if salt_sleeps(len(cluster.nodes)) and (selection.nodes(BASE_ROLE) or selection.nodes(ADMIN_ROLE)):
+        command = f"{sleep.WAKE} {command}"  # only a start proves that a sleeping Salt works
     with ThreadPoolExecutor(8) as pool, OWN_LOAD.running():
         begun = UnderWay(pool.submit(at_once, chosen, lambda name: node_facts.gather(hosts(name), name, command)))
         if selection.nodes(BASE_ROLE):

@@ -7,10 +7,11 @@ from dataclasses import replace
 from functools import partial
 
 from bootstrap.base import paths
+from bootstrap.health import salt_rest
 from bootstrap.health.model import Health, View
 from bootstrap.health.net import UnansweredError, gather, get, open_ports
 from bootstrap.topology import backup
-from bootstrap.topology.model import Node
+from bootstrap.topology.model import Node, salt_sleeps
 
 ROLE = "admin"
 _TLS = {"salt-api": "salt-api", "artifacts": "nginx"}  # port -> unit that serves it over TLS
@@ -36,11 +37,16 @@ def _node(view: View, node: Node) -> list[Health]:
     plain = {name: (str(node.address), view.cluster.port(ROLE, name)) for name in _PLAIN}
     jobs: dict[str, Callable[[], str]] = {name: partial(answers, name) for name in _TLS}
     jobs[""] = partial(_ports, plain, view.seconds)
-    reached = gather(jobs, view.seconds + 0.2)
+    rests = salt_rest.of(view, node.name) if salt_sleeps(len(view.cluster.nodes)) else False
+    if rests is None and jobs[""]() and not answers("artifacts"):
+        return [Health(ROLE, node.name, "unasked", "artifacts over TLS; Salt does not run, and may be asleep")]
+    asked = {"artifacts": jobs["artifacts"]} if rests else jobs  # a request to the API would wake Salt
+    reached = dict.fromkeys(jobs, "") | gather(asked, view.seconds + 0.2)
     wrong = [(unit, reached[name]) for name, unit in _TLS.items() if reached[name] != ""]
     wrong += [("salt-master", reached[""])] if reached[""] != "" else []
     if not wrong:
-        return [Health(ROLE, node.name, "ok", "Salt API and artifacts over TLS")]
+        fine = "artifacts over TLS; Salt sleeps until it is needed" if rests else "Salt API and artifacts over TLS"
+        return [Health(ROLE, node.name, "ok", fine)]
     found = [
         Health(ROLE, node.name, "failed", f"{unit} {why or 'does not answer in time'}", view.journal(node.name, unit))
         for unit, why in wrong

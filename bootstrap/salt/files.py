@@ -15,9 +15,9 @@ from typing import Any
 import yaml
 
 from bootstrap.base import paths
-from bootstrap.salt import units
+from bootstrap.salt import sleep, units
 from bootstrap.salt.keys import KeyPair
-from bootstrap.topology.model import CA_FILE, OWN_STATES
+from bootstrap.topology.model import CA_FILE, OWN_STATES, salt_sleeps
 from utopia_lib import readers
 
 Files = Mapping[str, tuple[bytes, int]]
@@ -55,7 +55,7 @@ _UNIT = """\
 Description=Salt {name}
 After=network-online.target
 Wants=network-online.target
-
+{needs}
 [Service]
 Type=notify
 NotifyAccess=all
@@ -185,6 +185,7 @@ def master(
     admin: str, keys: KeyPair, password: str, *, address: str, port: int, nodes: int, compact: bool = False
 ) -> dict[str, tuple[bytes, int]]:
     """Return configuration, keys and units of master and API. A change requires a restart."""
+    sleeps = salt_sleeps(nodes)
     user = f"{API_USER}:{hashlib.sha512(password.encode()).hexdigest()}\n"
     return {
         "/etc/salt/pki/master/": (b"", 0o700),
@@ -196,7 +197,8 @@ def master(
         f"{_JOBS}/": (b"", 0o700),
         **_plugin("returners", "encrypted_cache"),
         **_service("master"),
-        **_service("api"),
+        **(_service("api", sleep.API_NEEDS, sleep.API_STOP) if sleeps else _service("api")),
+        **(sleep.files(address, port) if sleeps else {}),
     }
 
 
@@ -305,9 +307,9 @@ def _minion(node: str, master: str, nodes: int) -> dict[str, Any]:
     }
 
 
-def _service(name: str) -> Files:
+def _service(name: str, needs: str = "", extra: str = "") -> Files:
     program = f"/etc/salt/salt-{name}"  # the journal shows this name
-    unit = _UNIT.format(name=name, program=program, options=_OPTIONS[name], extra=_EXTRA[name])
+    unit = _UNIT.format(name=name, program=program, options=_OPTIONS[name], needs=needs, extra=_EXTRA[name] + extra)
     return {
         f"/etc/systemd/system/salt-{name}.service": (unit.encode(), 0o644),
         program: (f"#!{BIN}/python -P\n".encode() + Path(__file__).with_name("launcher.py").read_bytes(), 0o755),

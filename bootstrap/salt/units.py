@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Mapping
 
 from bootstrap.base import paths
+from bootstrap.salt import sleep
 
 MARKS = "/run/utopia"  # deleted at boot
 _JOURNAL_LINES = 10
@@ -25,15 +26,18 @@ def generator() -> dict[str, tuple[bytes, int]]:
     }
 
 
-def ensure(services: Mapping[str, str], files: Iterable[str] = ()) -> str:
+def ensure(services: Mapping[str, str], files: Collection[str] = ()) -> str:
     """Return a script (service -> hash of its files) that enables, starts or restarts services.
 
     It can be interrupted and repeated: the mark is written after the restart. It prints "started NAME" for each started
     service, and the last log lines of a service that does not start to stderr.
     After a boot, a service has no mark. It keeps running if it started after the last change of all `files`.
+    Salt's API gets its socket if that is among them, and otherwise loses it.
     """
     listed = shlex.join(path for path in files if not path.endswith("/"))
     lines = [f"mkdir -p {MARKS}", "stale="]
+    if "salt-api" in services:
+        lines.append(sleep.BEGIN if sleep.SOCKET_FILE in files else sleep.END)
     for name, mark in services.items():
         if listed:
             lines.append(

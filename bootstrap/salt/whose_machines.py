@@ -14,13 +14,14 @@ from bootstrap.ssh import tunnel
 from bootstrap.state import state_folder
 from bootstrap.state.certificates import ca_name, is_issued_by, issuer_name
 from bootstrap.topology import parts
-from bootstrap.topology.model import ADMIN_ROLE, CA_FILE, Cluster
+from bootstrap.topology.model import ADMIN_ROLE, CA_FILE, Cluster, salt_sleeps
 
 if TYPE_CHECKING:
     from bootstrap.ssh.hosts import Hosts
 
 SECONDS = 1.0  # a healthy admin node answers within hundredths of a second
 _SERVED = "salt-api"  # the port whose certificate is checked, because it is the first to be open
+_BESIDE_SLEEP = "artifacts"  # has the same certificate, and wakes nothing
 
 
 def refuse(cluster: Cluster, *, seconds: float = SECONDS) -> None:
@@ -35,7 +36,7 @@ def refuse(cluster: Cluster, *, seconds: float = SECONDS) -> None:
             tunnel.carries(str(admin.address)) or admin.address.is_loopback
         ):
             continue  # the command calls no service, and from here this address may be another machine's
-        port = cluster.port(ADMIN_ROLE, _SERVED)
+        port = cluster.port(ADMIN_ROLE, _BESIDE_SLEEP if salt_sleeps(len(cluster.nodes)) else _SERVED)
         certificate = shown(str(admin.address), port, seconds)
         if certificate is None or issuer_name(certificate) != ca_name(cluster.env):
             continue  # an unrelated certificate: later checks report it

@@ -355,6 +355,11 @@ class Cluster:
         return "https" if port in self.roles[role].tls else "http"
 
 
+def salt_sleeps(nodes: int) -> bool:
+    """Return whether Salt stops while it is idle. Then each connection to its API starts it."""
+    return nodes == 1
+
+
 @dataclass(frozen=True, slots=True)
 class KeySources:
     """The origin of trusted host keys: the entries for `names` in known_hosts `files`, or else a `setting`."""

@@ -10,7 +10,7 @@ from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from bootstrap.topology.model import Cluster, Node
+from bootstrap.topology.model import ADMIN_ROLE, Cluster, Node, salt_sleeps
 
 EXPORTER_ROLE = "monitoring"
 SERVER_ROLE = "alerts"
@@ -67,6 +67,8 @@ def of_node(cluster: Cluster, node: Node, secrets: Iterable[str]) -> dict[str, A
     rows.sort(key=lambda role: role.name in (EXPORTER_ROLE, SERVER_ROLE))  # another order would restart the exporter
     ports = [cluster.port(role.name, name) for role in rows for name in role.always_tls]
     ports += [cluster.port(role, name) for role in node.roles for name in cluster.roles[role].tls]
+    if salt_sleeps(len(cluster.nodes)):  # the artifact server has the same certificate
+        ports = [port for port in ports if port != cluster.port(ADMIN_ROLE, "salt-api")]
     ports += [role.site.port.number for role in rows if role.site]
     return {
         "port": cluster.port(EXPORTER_ROLE, "exporter"),

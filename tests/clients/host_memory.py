@@ -21,7 +21,7 @@ echo Files: $(du -skxc /run /tmp /dev/shm | tail -n 1 | cut -f 1) kB tmpfs
 def check(run: Callable[[str], str]) -> str:
     """Assert that 2 GB are offered and free, and return the figures. `run`: a shell command as root on the host.
 
-    Applications count as used, so call it while only the sample application runs.
+    Applications count as used, so call it while only the sample application runs, and Salt sleeps.
     """
     units: dict[str, float] = {}
     for size, unit in re.findall(r"(\d+) kB ?(\S*)", run(_PROCESSES)):
@@ -31,7 +31,8 @@ def check(run: Callable[[str], str]) -> str:
     used = round(sum(units.values()))
     listed = ", ".join(f"{name} {size:.0f}" for name, size in sorted(units.items(), key=lambda unit: -unit[1]))
     figures = f"of {LIMIT} MiB, {offered} are offered and {used} used: {listed}"
-    assert {"elasticsearch", "zookeeper", "salt-master", "prometheus"} <= units.keys(), figures
+    assert {"elasticsearch", "zookeeper", "prometheus"} <= units.keys(), figures
+    assert not any(name.startswith("salt-") for name in units), figures
     assert WANTED <= offered <= LIMIT - used, figures
     assert LIMIT - KERNEL - used >= WANTED, figures
     return figures

@@ -3,8 +3,9 @@
 import os
 import re
 import signal
+import socket
 import subprocess
-from contextlib import ExitStack, closing, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, nullcontext, suppress
 from pathlib import Path
 
 import pytest
@@ -21,6 +22,8 @@ from bootstrap.salt.connections import Connections
 from bootstrap.state.certificates import Authority
 
 NODE, HOST, PASSWORD = "one", "127.0.0.1", "of-the-api"
+# As systemd passes the socket on an environment of one host.
+WITH_SOCKET = ("sh", "-c", 'exec 3<&0 </dev/null; LISTEN_PID=$$ LISTEN_FDS=1 exec "$@"', "sh")
 
 
 def write_files(root, authority, port, own):
@@ -64,7 +67,10 @@ def running(root, own):
                 if "mkdir" not in line:  # that one acts only after a boot
                     subprocess.run(re.sub(" /(run|var)/", rf" {root}/\1/", line), shell=True, check=True)
             command = [python, "-P", root / f"etc/salt/salt-{name}", f"--config-dir={root}/etc/salt", *options]
-            process = stack.enter_context(subprocess.Popen(command, stderr=journal, start_new_session=True))
+            with socket.create_server((HOST, port)) if name == "api" else nullcontext() as listener:
+                command = [*WITH_SOCKET, *command] if listener else command
+                process = subprocess.Popen(command, stdin=listener, stderr=journal, start_new_session=True)
+            stack.enter_context(process)
             stack.callback(os.killpg, process.pid, signal.SIGKILL)
         api = SaltApi(f"https://{HOST}:{port}", authority.ca_path, files.API_USER, PASSWORD, Connections(0, {}))
         stack.enter_context(closing(api))

@@ -13,6 +13,7 @@ from bootstrap.operations.node import wiping
 from bootstrap.phases import Context, PhaseResult
 from bootstrap.phases.live import services
 from bootstrap.preflight import needs
+from bootstrap.salt import sleep
 from bootstrap.state import placement
 from bootstrap.topology.located import located
 from bootstrap.topology.model import ADMIN_ROLE, BASE_ROLE, Cluster, Node
@@ -43,6 +44,7 @@ def stop(context: Context, name: str, roles: Collection[str]) -> None:
     units += cluster.roles[ADMIN_ROLE].units if ADMIN_ROLE in lost else ()
     units += [f"{unit}.service" for role in cluster.own_roles if role.name in lost for unit in role.restart]
     script = services.leaving(cluster, replace(node, roles=lost), for_good=True)
+    script += sleep.END if ADMIN_ROLE in lost else ""
     script += _DISABLE.format(units=shlex.join(units))
     script += wiping.stop_tasks("remove these containers with `docker rm -v`") if AGENT in lost else ""
     _run(context, name, script, f"cannot stop {', '.join(roles)}")

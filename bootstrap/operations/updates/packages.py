@@ -17,7 +17,7 @@ SECONDS = 3600  # for one step on one node
 # Services outside the role table that nothing notices if they are gone for a moment.
 PLAIN = frozenset(
     {
-        *("ssh", "chrony", "cron", "nginx", "salt-master", "salt-api", "salt-minion"),
+        *("ssh", "chrony", "cron", "nginx", "salt-master", "salt-api", "salt-minion", "salt-awake"),
         *("systemd-journald", "systemd-timesyncd", "systemd-udevd", "unattended-upgrades"),
         "utopia-wireguard",  # its tunnel stays
         *("access-log", "access-log-sender", "log-canary"),  # lines wait in the socket, or on disk

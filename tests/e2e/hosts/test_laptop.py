@@ -18,6 +18,7 @@ import yaml
 from clients import host_memory
 from clients.marathon_api import IMAGE, SERVER
 from clients.packet_capture import streams_of
+from harness.waiting import eventually
 from labs.bare_hosts import JUMP, USER
 from labs.lab import say
 from labs.laptop import HOME, REPOSITORY, Laptop
@@ -47,6 +48,22 @@ READ_SECRETS = """
 import json, pathlib, sys
 print(json.dumps({file.name: file.read_text().strip() for file in pathlib.Path(sys.argv[1]).iterdir()}))
 """
+PEPPER = f"""
+import subprocess
+with subprocess.Popen(["bootstrap", "tunnel", "--env", "{NAME}"], stdout=subprocess.PIPE, text=True) as tunnel:
+    try:
+        shown = next(line for line in tunnel.stdout if line.startswith("For Salt: "))
+        subprocess.run(shown.removeprefix("For Salt: "), shell=True, check=True)
+    finally:
+        tunnel.terminate()
+"""
+SALT_STATES = "systemctl is-active salt-awake salt-master salt-api salt-minion | sort -u"
+
+
+def let_salt_sleep(network: RentedNetwork) -> None:
+    """Make Salt's last use look old, instead of waiting for minutes."""
+    command = f"touch -d '1 hour ago' /run/utopia/salt-used; {SALT_STATES}"
+    eventually(lambda: network.provider.run(HOST, command).split() == ["inactive"], 120, "a sleeping Salt")
 
 
 def answer(laptop: Laptop, shown: str, path: str = "") -> str:
@@ -136,7 +153,15 @@ def shop(laptop: Laptop, of_company: Laptop) -> str:
 
 
 def test_the_host_has_memory_left_for_applications(laptop: Laptop, network: RentedNetwork) -> None:
+    let_salt_sleep(network)
     say(host_memory.check(lambda command: network.provider.run(HOST, command)))
+
+
+def test_salt_sleeps_through_the_status_and_wakes_for_its_command(laptop: Laptop, network: RentedNetwork) -> None:
+    let_salt_sleep(network)
+    laptop.run(*STATUS)
+    assert network.provider.run(HOST, SALT_STATES).split() == ["inactive"]
+    assert f"{NODE}: True" in network.provider.run(HOST, "/opt/saltstack/salt/bin/salt --out=txt '*' test.ping")
 
 
 def test_the_host_keeps_no_build_tools(laptop: Laptop, network: RentedNetwork) -> None:
@@ -163,6 +188,7 @@ def test_a_new_outer_address_changes_nothing(laptop: Laptop, network: RentedNetw
     # OpenSSH shares its connection for a minute, and our router would keep the former address for that one.
     shared = f"ssh -F {STATE}/ssh/config {NODE} -O"
     laptop.shell(f"{shared} exit || ! {shared} check")
+    let_salt_sleep(network)
     address = network.give_home_address(8)
     with network.captured(link):
         laptop.run(*STATUS)
@@ -190,6 +216,11 @@ def test_the_laptop_has_tried_no_other_way(cart: str, network: RentedNetwork) ->
 
 def test_an_application_with_data_answers(laptop: Laptop, shop: str) -> None:
     assert answer(laptop, shop).startswith("installed ")
+
+
+def test_pepper_wakes_salt(laptop: Laptop, network: RentedNetwork) -> None:
+    let_salt_sleep(network)
+    assert f'"{NODE}": true' in laptop.run("python", "-c", PEPPER)
 
 
 def test_an_empty_cache_builds_nothing_again(laptop: Laptop, network: RentedNetwork) -> None:
@@ -229,8 +260,9 @@ def test_the_companys_state_is_applied(of_company: Laptop) -> None:
     assert of_company.run("bootstrap", "ssh", "--env", NAME, NODE, "--", "cat", "/etc/company-motd") == "ours\n"
 
 
-def test_verify_finds_a_relative_path(laptop: Laptop) -> None:
-    shown = laptop.run("bootstrap", "verify", "--env", f"{NAME}/cluster.yaml", "--role", "zookeeper")
+def test_verify_finds_a_relative_path_and_wakes_salt(laptop: Laptop, network: RentedNetwork) -> None:
+    let_salt_sleep(network)
+    shown = laptop.run("bootstrap", "verify", "--env", f"{NAME}/cluster.yaml", "--role", "admin")
     assert "checks passed" in shown
 
 

@@ -32,6 +32,7 @@ def systemctl(tmp_path: Path) -> tuple[Path, dict[str, str]]:
 
 def ensure(tmp_path: Path, environment: dict[str, str], services: Mapping[str, str], files=()) -> tuple[str, ...]:
     script = units.ensure(services, files).replace("/run/utopia", f"{tmp_path}/run")
+    script = script.replace("/etc/systemd/", f"{tmp_path}/systemd/")
     done = subprocess.run(["sh", "-euc", script], env=environment, capture_output=True, text=True, check=True)
     return units.started_of(done.stdout)
 
