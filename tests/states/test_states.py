@@ -155,6 +155,7 @@ REREAD |= {"/etc/mesos/registries/config.json", "/usr/lib/utopia/docker-with-log
 REREAD |= {"/etc/utopia-console/agents.json", "/etc/utopia-data/config.json"}  # for each request
 REREAD |= {f"/etc/systemd/system/utopia-data{kind}" for kind in (".socket", ".service")}  # not of the agent itself
 REREAD |= {f"/etc/systemd/system/utopia-kept{kind}" for kind in (".timer", ".service")}  # the same
+REREAD |= {"/usr/lib/utopia/log-shipper-rotate"}  # started for each rotation
 REREAD |= {
     "/usr/lib/utopia/docker-network",
     *(f"/etc/systemd/system/docker-images.{kind}" for kind in ("service", "timer")),

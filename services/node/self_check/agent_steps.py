@@ -19,7 +19,7 @@ _PING_SECONDS, _ENGINE_SECONDS, _SERVE_SECONDS = 15 * SLOWNESS, 60 * SLOWNESS, 1
 _LINKS_SETTINGS, _LINKS_STATUS = "/etc/utopia-links/config.json", "/run/utopia-links/status.json"
 _RESTART_SECONDS, _STALE_SECONDS = 10 * SLOWNESS, 60 * SLOWNESS  # of utopia-links
 # All that services/agent/executor/docker/fence.py needs of the kernel. It is only checked, and never in force.
-_FENCE = """table inet utopia-proof {
+_FENCE = """table inet only-checked {
   set lease { type nf_proto; timeout 20s; elements = { ipv4 }; }
   chain input { type filter hook input priority 0; iif != lo meta nfproto != @lease drop; }
 }"""
