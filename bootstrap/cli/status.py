@@ -117,7 +117,8 @@ def _release_line(found: Status) -> str:
     record = found.release
     if record and record.upgrade_from:
         state = "is not complete" if record.previous else "has not begun"
-        return f"warning: the upgrade from {record.upgrade_from} to {__version__} {state}: bootstrap cluster"
+        step = "" if found.is_locked else ": bootstrap cluster"
+        return f"warning: the upgrade from {record.upgrade_from} to {__version__} {state}{step}"
     return f"release {record.release}" if record else ""
 
 

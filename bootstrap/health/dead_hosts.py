@@ -114,7 +114,9 @@ def _of_applications(
     for app in data:
         name, marks = app["id"][1:], app.get("labels") or {}
         if labels.STANDBY in marks:
-            yield f"The database {pair.first(name)} has lost one of its two members (see utopia database list)"
+            is_backed = name in outage.backed(apps) and pair.partner(name) not in named  # its health may be stale
+            way = ", and needs no restore" if is_backed else f" (see utopia why -a {name})"
+            yield f"The database {pair.first(name)} has lost one of its two members{way}"
             continue
         kind, restore = "application", f"utopia data restore --app {name} --to {target}"
         if labels.DATABASE in marks:

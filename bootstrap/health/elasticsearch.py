@@ -88,13 +88,14 @@ def _whole(view: View, by_name: Mapping[str, Member], disks: Disks | None) -> He
     if not answering:
         return Health(ROLE, "", "failed", "no member answers for a cluster", view.converge)
     worst = min(answering, key=lambda member: ("red", "yellow", "green").index(member.status))
-    text = f"{worst.status}, {len(answering)} of {len(by_name)} members answer"
+    state = _STATES[worst.status] if len(answering) == len(by_name) else "degraded"
+    colour = "only" if worst.status == "green" and state != "ok" else f"{worst.status},"  # it is about shards alone
+    text = f"{colour} {len(answering)} of {len(by_name)} members answer"
     if worst.unassigned:
         text += f", {worst.unassigned} copies of shards have no place"
     if disks and disks.used:
         node, percent = max(disks.used.items(), key=lambda each: each[1])
         text += f"; fullest disk {percent}% ({node}), watermarks {', '.join(disks.marks)}"
-    state = _STATES[worst.status] if len(answering) == len(by_name) else "degraded"
     return Health(ROLE, "", state, text, "" if state == "ok" else view.converge)
 
 

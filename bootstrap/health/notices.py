@@ -19,10 +19,11 @@ from bootstrap.ssh.lock import Holder, Places
 from bootstrap.state import rotation as rotation_record
 from bootstrap.topology.backup import ROLE as BACKUP_ROLE
 from bootstrap.topology.model import ADMIN_ROLE, Cluster, Node
-from utopia_lib.model.definition.labels import DATABASE
+from utopia_lib.model.databases import pair
+from utopia_lib.model.definition.labels import DATABASE, STANDBY
 from utopia_lib.model.names import some
 
-UNHEARD = "alerts"  # a kind of notice
+UNHEARD, LOCK, ONE_MEMBER = "alerts", "lock", "standby"  # kinds of notices
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,7 +102,8 @@ def lock(view: View) -> list[Notice]:
     """Return the run that holds the environment. This needs SSH to the admin node, and no password for sudo."""
     command = _as_root(Places(state="", hint="").show())
     lines = (exits.over_ssh(view, admin.name, [command], view.seconds) for admin in view.cluster.with_role(ADMIN_ROLE))
-    return [Notice("lock", "", f"held by {Holder.parse(line)}") for line in lines if line]
+    wait = f"wait for the run that holds the lock; then {view.command('status')}"
+    return [Notice(LOCK, "", f"held by {Holder.parse(line)}", wait) for line in lines if line]
 
 
 def _as_root(script: str) -> str:
@@ -113,13 +115,19 @@ def _unhealthy(view: View) -> list[Notice]:
     """Return the applications without a healthy instance. For a few, the fault may be their team's."""
     listed = marathon.applications(view)
     apps = {app["id"][1:]: app for app in listed if outage.is_down(app)}
-    if not (down := sorted(apps)):
-        return []
-    steps = (f"utopia why -a {name.partition('.')[0]}" for name in down if name.count("/") == 1)
-    found = [Notice("unhealthy", "", f"no healthy instance of {some(down)}", next(steps, ""), tuple(down))]
-    if detail := outage.find(listed):
-        found.append(Notice(outage.NAME, "", detail, found[0].next_step))
-    if databases := [name for name in down if DATABASE in (apps[name].get("labels") or {})]:
+    found = []
+    if spare := sorted(apps.keys() & outage.backed(listed)):
+        names = [*map(pair.first, spare)]
+        detail = f"one of two members is healthy, so no restore is needed: {some(names)}"
+        found.append(Notice(ONE_MEMBER, "", detail, f"utopia why -a {names[0]}", tuple(spare)))
+    if not (down := sorted(apps.keys() - spare)):
+        return found
+    step = next((f"utopia why -a {name.partition('.')[0]}" for name in down if name.count("/") == 1), "")
+    found.append(Notice("unhealthy", "", f"no healthy instance of {some(down)}", step, tuple(down)))
+    if detail := outage.find(app for app in listed if app["id"][1:] not in spare):
+        found.append(Notice(outage.NAME, "", detail, step))
+    # Without a healthy member, a pair may still have all rows. `utopia why` has its ways back.
+    if databases := [name for name in down if {DATABASE, STANDBY} & {*(apps[name].get("labels") or ())} == {DATABASE}]:
         restore = f"if its host is lost: utopia database restore {databases[0]} --at latest --to HOST"
         way = restore if view.cluster.with_role(BACKUP_ROLE) else "no backup exists"
         found.append(

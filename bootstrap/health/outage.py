@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from utopia_lib.model.databases import pair
 from utopia_lib.model.definition import labels
 from utopia_lib.model.names import some
 
@@ -16,6 +17,12 @@ _RELEASE = "UTOPIA_RELEASE"
 def is_down(app: Mapping[str, Any]) -> bool:
     """Return whether an application of the scheduler wants instances, and has no healthy one."""
     return bool(app.get("instances")) and not app.get("tasksHealthy" if app.get("healthChecks") else "tasksRunning")
+
+
+def backed(apps: Iterable[Mapping[str, Any]]) -> set[str]:
+    """Return each TEAM/NAME of a pair whose other member is healthy. That one serves, or takes over by itself."""
+    members = (app for app in apps if labels.STANDBY in (app.get("labels") or {}))
+    return {pair.partner(app["id"][1:]) for app in members if app.get("instances") and not is_down(app)}
 
 
 def find(apps: Iterable[Mapping[str, Any]]) -> str:

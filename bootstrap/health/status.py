@@ -57,7 +57,8 @@ LOGINS = (
     *("marathon-operator", "router-api", "elasticsearch-operator", "prometheus-operator"),
     *(backup.SECRET, reminders.SECRET),
 )
-_WARNING_NOTICES = ("unhealthy", "unit", notices.UNHEARD, reminders.ENDS)  # others are the operator's own choice
+# Other notices are the operator's own choice.
+_WARNING_NOTICES = ("unhealthy", "unit", notices.ONE_MEMBER, notices.UNHEARD, reminders.ENDS)
 
 
 class _Verdict(NamedTuple):
@@ -85,6 +86,11 @@ class Status:
         return notices.folded(self.notices, (*pending.KINDS, load.KIND))
 
     @property
+    def is_locked(self) -> bool:
+        """Return whether a run changes the environment now."""
+        return any(notice.kind == notices.LOCK for notice in self.notices)
+
+    @property
     def problems(self) -> tuple[Health, ...]:
         """Return the problems, causes first: machines, then roles in the order of their needs, then alerts."""
         return tuple(sorted((entry for entry in self.found if entry.wrong), key=lambda entry: entry.state == "firing"))
@@ -99,6 +105,7 @@ class Status:
         warnings += bool(self.release and self.release.upgrade_from)
         text = amount(problems, "problem") if problems else "healthy"
         text += f", {amount(warnings, 'warning')}" if warnings else ""
+        text += "; the run that holds the lock may be the cause" if problems and self.is_locked else ""
         if problems and self.uninstalled:
             text = removed.text(self.uninstalled)
         return _Verdict(text, ExitStatus.UNHEALTHY if problems else ExitStatus.OK)
@@ -180,9 +187,10 @@ def ask(cluster: Cluster, *, seconds: float = DEADLINE) -> Status:
     metrics = load.in_metrics(numbers[0] if numbers else Metrics(), agents)
     noticed += [*pending.notices(view, hosts), *load.notices(hosts)]
     release = release_record.read(cluster.env)
-    under_way = tuple(sorted((each for each in noticed if each.kind != outage.NAME), key=lambda notice: notice.kind))
     if removal := removed.find(cluster, found):
         found = removed.explained(view, removal, found)
+    found, noticed = _during_a_run(found, noticed)
+    under_way = tuple(sorted((each for each in noticed if each.kind != outage.NAME), key=lambda notice: notice.kind))
     spent = time.monotonic() - started
     return Status(cluster.env, tuple(found), spent, metrics, release, cluster.openings, under_way, removal, hosts)
 
@@ -205,6 +213,17 @@ def _with_causes(
         found, noticed = dead_hosts.explained(view, found, noticed, dead, stopped)
     found = unknown.correct(view, found, {node: error for node, error in lost.items() if node not in dead})
     return [replace(each, next_step=view.converge) if EXPIRED in each.detail else each for each in found], noticed
+
+
+def _during_a_run(found: list[Health], noticed: list[Notice]) -> tuple[list[Health], list[Notice]]:
+    """Advise only to wait while a run holds the lock. It stops and starts services, and a second run is rejected."""
+    lock = next((each for each in noticed if each.kind == notices.LOCK), None)
+    if lock is None:
+        return found, noticed
+    return (
+        [replace(each, next_step=lock.next_step) if each.wrong else each for each in found],
+        [replace(each, next_step="") if each.next_step.startswith("bootstrap ") else each for each in noticed],
+    )
 
 
 def _outages(noticed: list[Notice]) -> list[Health]:

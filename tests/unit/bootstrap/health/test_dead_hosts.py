@@ -15,10 +15,12 @@ from bootstrap.base.errors import UnreachableError
 from bootstrap.cli import status as command
 from bootstrap.health import Health, alerts, elasticsearch, marathon, mesos, monitoring, notices, status, zookeeper
 from bootstrap.health.net import Answer, UnansweredError
+from bootstrap.ssh.lock import Holder
 from bootstrap.ssh.tunnel.errors import NO_WAY
 from bootstrap.state.secrets import Secrets
 from bootstrap.topology import config
 from utopia import cli as utopia_cli
+from utopia_lib.model.definition.labels import DATABASE, STANDBY
 from utopia_lib.model.names import data_folder
 from utopia_lib.readers.zookeeper import member
 
@@ -150,6 +152,32 @@ def test_any_dead_host_is_one_finding_with_commands_that_exist(world, host):
     cli.parsers("node")[1]["node"].parse_args(shlex.split(problem.next_step.replace("NEW_ADDRESS", "10.0.0.99"))[2:])
     screen = " ".join(" ".join(command.screen(found, 80, 24)).split())
     assert all(text in screen for text in (*restores, f"next: {problem.next_step}"))
+
+
+@pytest.mark.parametrize(("running", "way"), [(1, ", and needs no restore"), (0, " (see utopia why -a shop/db)")])
+def test_a_dead_member_of_a_pair(world, running, way):
+    world.lose("control-1")
+    marks = {DATABASE: "postgres:17", STANDBY: "1"}
+    twin = with_data("shop/db-twin", "control-2", **marks) | {"tasksRunning": running}
+    world.apps = [with_data("shop/db", "control-1", **marks), twin]
+    found = world.ask()
+    assert f"shop/db has lost one of its two members{way}" in found.problems[0].detail
+    assert "database restore" not in json.dumps(found.as_json())
+    assert bool(found.notices) != bool(running)
+
+
+@pytest.mark.parametrize("is_dead", [True, False])
+def test_while_a_run_holds_the_lock_the_only_advice_is_to_wait(world, monkeypatch, is_dead):
+    holder = Holder("ops", "laptop", "bootstrap node replace control-1", 7, 0, "token")
+    drain = notices.Notice("drain", "control-1", "draining", "bootstrap node drain control-1")
+    monkeypatch.setattr(notices.exits, "over_ssh", lambda *_: holder.line())
+    monkeypatch.setattr(notices, "SOURCES", (notices.lock, lambda _: [drain]))
+    world.silent, world.dead = {"control-1"}, {"control-1"} if is_dead else set()
+    found = world.ask()
+    [step] = {each.next_step for each in (*found.problems, *found.notices)} - {""}
+    assert step.startswith("wait for the run that holds the lock; then bootstrap status --env ")
+    assert found.verdict.text.endswith("; the run that holds the lock may be the cause") and found.exit_status
+    assert [line for line in command.screen(found, 200, 24) if line.startswith("next")] == [f"next: {step}"]
 
 
 @pytest.mark.parametrize("host", HOSTS)

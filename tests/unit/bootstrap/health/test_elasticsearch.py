@@ -30,7 +30,7 @@ def view(tmp_path, monkeypatch):
         (
             [WHOLE, Member(why="refuses connections"), WHOLE],
             "degraded",
-            "green, 2 of 3 members answer",
+            "only 2 of 3 members answer",
             ["refuses connections"],
         ),
         (

@@ -12,6 +12,7 @@ from bootstrap.health.net import Answer, Login, UnansweredError
 from bootstrap.ssh.lock import Holder
 from bootstrap.state import rotation
 from bootstrap.topology import config
+from utopia_lib.model.definition.labels import DATABASE, STANDBY
 
 DRAIN = {"host": "agent-1.local.utopia", "by": "ops@laptop", "since": 86400, "state": "drained", "tasks": []}
 
@@ -95,3 +96,17 @@ def test_a_database_that_is_down_gets_its_way_back(view, monkeypatch, role, way)
     found = status.Status("local", (), 0, notices=tuple(notices._unhealthy(view)))
     assert way in found.notices[1].text
     assert found.verdict == ("healthy, 1 warning", 0)
+
+
+@pytest.mark.parametrize("healthy", ["shop/db", "shop/db-twin", ""])
+def test_a_pair_gets_no_advice_to_restore(view, monkeypatch, healthy):
+    member = {"instances": 1, "healthChecks": [{}], "labels": {DATABASE: "postgres:17", STANDBY: "1"}}
+    apps = [{"id": f"/{name}", "tasksHealthy": int(name == healthy), **member} for name in ("shop/db", "shop/db-twin")]
+    monkeypatch.setattr(marathon, "read", lambda *_more, **_options: {"apps": [*apps, {"id": "/a/b", "instances": 1}]})
+    found = {notice.kind: notice.text for notice in notices._unhealthy(view)}
+    if healthy:
+        text = "one of two members is healthy, so no restore is needed: shop/db"
+        assert found == {"standby": text, "unhealthy": "no healthy instance of a/b"}
+    else:
+        assert found["unhealthy"] == "no healthy instance of a/b, shop/db, shop/db-twin"
+        assert "restore" not in str(found)

@@ -26,7 +26,9 @@ def test_the_age_is_that_of_the_oldest_deployment(monkeypatch):
 
 def test_the_host_of_data_is_published():
     async def body(api):
-        for name, more in {"db": {labels.DATABASE: "postgres:15"}, "files": {}, "pr": {labels.PREVIEW: "1"}}.items():
+        marks = {"db": {labels.DATABASE: "postgres:15"}, "files": {}, "pr": {labels.PREVIEW: "1"}}
+        marks["pair"] = {**marks["db"], labels.STANDBY: "1"}  # its alert must not advise a restore
+        for name, more in marks.items():
             pinned = {"constraints": [["hostname", "IS", "a-1"]], "labels": {labels.ALONE: labels.ON, **more}}
             await api.ask("POST", "/v2/apps", {"id": f"/shop/{name}", "cmd": "true", **pinned})
         lines = (await api.ask("GET", "/metrics/prometheus")).text.splitlines()
