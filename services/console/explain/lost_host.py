@@ -106,6 +106,7 @@ def explained(app: App, *, has_backups: bool, is_unsaved: bool = False, target: 
         return Problem(text, next=[wait, f"or remove {host} from `place` in utopia.yaml, and deploy"])
     if STANDBY in app.labels:
         text = f"The platform has no contact with {host}, which has one member of the database {pair.first(name)}."
+        wait = f"ask an operator about {host}; that member rejoins by itself when the host returns"
         return Problem(text, next=["utopia database list    shows whether the other member serves", wait])
     text = f"The platform has no contact with {host}, which has the data of {name}."
     if not has_backups:

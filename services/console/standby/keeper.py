@@ -27,7 +27,7 @@ log = logging.getLogger(__name__)
 BUSY_SECONDS, LOOK_SECONDS, REST_SECONDS = 0.5, 2.0, 60.0  # between turns: in deployments, with pairs, and without
 RETRY_SECONDS = 10.0
 LOST_SECONDS = 600.0  # for which a standby's host is away, before another host gets a new copy
-_STORE_CHANGED = "the failover store has other hosts or another CA"
+_STORE_CHANGED = "updated to the failover store's new hosts or CA"
 
 
 async def run(console: Console) -> None:

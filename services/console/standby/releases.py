@@ -48,7 +48,7 @@ async def replace_host(console: Console, facts: Facts, primary_host: str) -> Non
     """Start the standby on another host, where it copies the primary. Its old folder is left behind."""
     spec = standby.with_store(draft.live_spec(facts), console.settings)
     [host] = await _hosts(console, spec, [facts.data_host, primary_host])
-    await repeat(console, facts, replace(spec, host=host), f"{facts.data_host} is lost")
+    await repeat(console, facts, replace(spec, host=host), f"moved from {facts.data_host} to {host}")
 
 
 async def remove(console: Console, twin: Facts) -> None:

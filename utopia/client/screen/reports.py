@@ -50,7 +50,9 @@ def _late(app: Json) -> list[str]:
 
 
 def healthy(app: Json) -> str:
-    """Return `5 of 6`."""
+    """Return `5 of 6`. Each member of a pair stands for the whole database."""
+    if app["healthy"] and (pair := app.get("database", {}).get("pair")):
+        return f"{1 + pair['synchronous']} of 2 members"
     return f"{app['healthy']} of {app['instances']}"
 
 

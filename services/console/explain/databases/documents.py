@@ -109,6 +109,8 @@ def in_explanation(console: Console, explanation: Json, known: Around, team: str
     if own and own.pair and own.pair.lack:
         title = title if own.text else own.pair.text
         problems.append(pairs.without_standby(own.pair))
+        if own.pair.standby.is_lost and own.pair.standby.app == own.server.id:
+            others = []  # they take the lost member for the whole database
     risks = [risk for each in used for risk in advice.kill(each)]
     risks += [risk for each in used if each.state == UNKNOWN for risk in advice.doubts(each)]
     risks += advice.doubts(own) if own else []

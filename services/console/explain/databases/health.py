@@ -123,7 +123,7 @@ def _as_member(found: Health) -> pairs.Member:
     trouble = found.text if found.loss or found.state == UNKNOWN else f"the copy on {found.host} starts or reconnects"
     if not (found.loss or any(each.running for each in found.app.instances)):
         trouble = f"the member on {found.host} does not run"
-    return pairs.Member(found.server.id, found.host, "" if found.loss else found.report.role, trouble)
+    return pairs.Member(found.server.id, found.host, "" if found.loss else found.report.role, trouble, bool(found.loss))
 
 
 async def _of_one(

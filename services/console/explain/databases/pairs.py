@@ -14,12 +14,13 @@ PRIMARY, STANDBY, BEHIND = "primary", "standby", "behind"  # as in services/data
 
 @dataclass(frozen=True, slots=True)
 class Member:
-    """`trouble`: in words, why it has no role."""
+    """`trouble`: in words, why it has no role. `is_lost`: its host or its folder is gone."""
 
     app: str
     host: str = ""
     role: str = ""
     trouble: str = "it is not deployed yet"
+    is_lost: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,11 +66,12 @@ class Pair:
 
 def without_standby(found: Pair) -> Problem:
     """Explain a primary that serves alone."""
-    name = pair.first(found.primary.app)
+    name, standby = pair.first(found.primary.app), found.standby
+    logs = f"utopia logs -a {standby.app}    shows what the standby does"
     return Problem(
         f"The database {name} serves on {found.primary.host}, but has {found.lack}.",
         lines=["A standby rejoins by itself. If its host stays away for 10 minutes, another host gets a new one."],
-        next=[f"utopia logs -a {found.standby.app}    shows what the standby does"],
+        next=[f"ask an operator about {standby.host}; the database needs no restore" if standby.is_lost else logs],
     )
 
 
