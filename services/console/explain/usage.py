@@ -38,8 +38,8 @@ async def measure(console: Console, app: App, settings: Application | None = Non
     if requests is not None:
         texts["requests"] = requests
     if cpu is not None:
-        limit = cpu_limit(app, settings)
-        texts["cpu"] = f"{cpu:.1f} of {limit:.1f} cores" if settings.cpu_capped else f"{cpu:.1f} cores (no limit)"
+        used, limit = round(cpu, 2), round(cpu_limit(app, settings), 3)
+        texts["cpu"] = f"{used} of {limit} cores" if settings.cpu_capped else f"{used} cores (no limit)"
     if memory is not None:
         texts["memory"] = f"{memory:.0%} of the limit (highest instance)"
     if killed is not None:

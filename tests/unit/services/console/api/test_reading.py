@@ -67,7 +67,7 @@ def test_one_application() -> None:
     assert answer["image"] == "r/shop/cart:1.5.0"
     assert answer["metrics"] == {
         "requests": "3, 1 failed",
-        "cpu": "0.5 of 1.0 cores",
+        "cpu": "0.54 of 1.0 cores",
         "memory": "54% of the limit (highest instance)",
     }
     rows = [
@@ -196,3 +196,8 @@ def test_many_viewers_cost_as_much_as_one() -> None:
     asked = asyncio.run(watch())
     assert asked["/v2/apps"] <= 3
     assert asked["/v2/apps/shop/cart"] <= 3
+
+
+def test_a_small_cpu_limit_is_not_rounded(monkeypatch) -> None:
+    monkeypatch.setattr("services.console.explain.usage.cpu_limit", lambda *_: 3 * 0.05)
+    assert ask("/v1/apps/shop/cart")[1]["metrics"]["cpu"] == "0.54 of 0.15 cores"
