@@ -91,14 +91,16 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
 def _list(args: argparse.Namespace, screen: Screen, console: Console) -> int:
     from utopia.cli.shared import context
 
-    found = console.get("/v1/databases", {"team": context.target(args).team})
+    team = context.target(args).team
+    found = console.get("/v1/databases", {"team": team})
     screen.json(found)
     rows = [
         (each["app"], each["title"], each["state"], _hosts(each), ", ".join(each["users"]) or "none")
         for each in found["databases"]
     ]
     if not rows:
-        screen.line("Found no databases. Add `databases: {DATABASE_URL: postgres}` to utopia.yaml, and deploy.")
+        none = f"Found no databases of team {team}." if team else "Found no databases."
+        screen.line(none + " Add `databases: {DATABASE_URL: postgres}` to utopia.yaml, and deploy.")
         return Exit.OK
     screen.lines(layout.table([("database", "server", "state", "host", "used by"), *rows]))
     for each in found["databases"]:

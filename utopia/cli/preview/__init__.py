@@ -63,7 +63,7 @@ def run(args: argparse.Namespace, screen: Screen) -> int:
     if args.end:
         return _end(screen, console, _teams(args) or [context.team(args)], name, args.timeout or _END_SECONDS)
     teams = _teams(args) if args.list else deploy.deploy(args, screen, name)
-    _show(screen, _listed(console, teams, name))
+    _show(screen, _listed(console, teams, name), teams)
     return Exit.OK
 
 
@@ -81,12 +81,13 @@ def _listed(console: Console, teams: list[str], name: str) -> list[Json]:
     return [row for answer in answers for row in answer["previews"]]
 
 
-def _show(screen: Screen, found: list[Json]) -> None:
+def _show(screen: Screen, found: list[Json], teams: list[str]) -> None:
     from utopia_lib.model.rules.of_company import moment
 
     screen.json({"previews": found})
     if not found:
-        screen.line("Found no previews. `utopia preview NAME` deploys one.")
+        whose = f" of team {', '.join(teams)}" if teams else ""
+        screen.line(f"Found no previews{whose}. `utopia preview NAME` deploys one.")
     for each in found:
         rest = each["problem"] if each["state"] == "ending" else f"ends {moment(each['until'])}"
         facts = ", ".join(filter(None, (f"by {each['by']}", each["state"], rest)))

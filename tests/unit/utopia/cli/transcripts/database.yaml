@@ -14,6 +14,14 @@ transcripts:
     screen: |
       Backup 20261226-084015 of shop/cart-postgres is complete: 8 KiB.
 
+  - title: an empty list names its team
+    command: database list
+    file: *cart
+    console: [{"GET /v1/databases?team=shop": {databases: []}}]
+    status: 0
+    screen: |
+      Found no databases of team shop. Add `databases: {DATABASE_URL: postgres}` to utopia.yaml, and deploy.
+
   - title: the backups of a named database
     command: database backups other
     file: *cart
