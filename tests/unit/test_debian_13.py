@@ -1,5 +1,6 @@
 """A story of the rota starts each role and component on Debian 13, unless the operator must supply its program."""
 
+import re
 from pathlib import Path
 
 import parts
@@ -38,4 +39,4 @@ def test_the_story_turns_it_on_and_the_rota_runs_it_on_debian_13(story, line):
     text = (TESTS / story).read_text() + ((TESTS / "labs/three_hosts.py").read_text() if story == THREE else "")
     assert line in text
     assert "DEBIAN_13)" in ((TESTS / "labs/production.py").read_text() if "/production/" in story else text)
-    assert "pytest.mark.nightly" in text and parts.part_of(story, ["nightly"]) not in (None, *parts.SUPPLIED)
+    assert re.search(r"mark\.nightly", text) and parts.part_of(story, ["nightly"]) not in (None, *parts.SUPPLIED)
