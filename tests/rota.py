@@ -92,7 +92,7 @@ def main(argv: Sequence[str]) -> int:
     run.report(results, time.monotonic() - began)
     for each in results:
         if each.seconds > 60 * parts.MINUTES:
-            print(f"{each.part} took over {parts.MINUTES} minutes: split it in tests/parts.py")
+            print(f"{each.part} took over {parts.MINUTES} minutes: split it in tests/parts.py, unless it is one story")
     print(f"Keep the results: git commit {sitting.ROTA}")
     return int(any(each.verdict != run.OK for each in results))
 
