@@ -220,7 +220,7 @@ def test_an_application_with_data_answers(laptop: Laptop, shop: str) -> None:
 
 def test_pepper_wakes_salt(laptop: Laptop, network: RentedNetwork) -> None:
     let_salt_sleep(network)
-    assert f'"{NODE}": true' in laptop.run("python", "-c", PEPPER)
+    assert json.loads(laptop.run("python", "-c", PEPPER))["return"][0][NODE]["ret"] is True
 
 
 def test_an_empty_cache_builds_nothing_again(laptop: Laptop, network: RentedNetwork) -> None:
