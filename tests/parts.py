@@ -100,6 +100,7 @@ PARTS = {
     "nightly-others-rehearsal": _e2e("backup/rehearsal", local=False),
     "nightly-others-data": _e2e("data/backup", "data/databases", local=False),
     "nightly-others-rows": _e2e("data/only_copy", "power/cut", local=False),
+    "nightly-others-pair": _e2e("data/standby_lost", local=False),
     "nightly-others-files": _e2e("faults/damaged_files", local=False),
     "nightly-others-stores": _e2e("faults/damaged_stores", local=False),
     "nightly-others-power": _e2e("power/loss", local=False),

@@ -61,6 +61,7 @@ jobs:
           - nightly-others-rehearsal
           - nightly-others-data
           - nightly-others-rows
+          - nightly-others-pair
           - nightly-others-files
           - nightly-others-stores
           - nightly-others-power
