@@ -31,6 +31,7 @@ from .store import Access, Records, Store
 
 READY = MEMORY / "database-ready"  # while it exists, the scheduler's check passes
 _APPLIED = "applied"  # beside the folders: a digest of the settings that the first member has last put in force
+_RELEASE = "MARATHON_APP_LABEL_UTOPIA_RELEASE"  # a restart, a drain and a reboot keep it
 _TURN_SECONDS, _LEAVING_SECONDS = 1.0, 180.0
 _ABSENT_SECONDS, _STUCK_SECONDS = 30.0, 60.0  # while the store answers
 
@@ -204,7 +205,9 @@ class Member:
         return hmac.digest(self._access.password.encode(), subject.encode(), "sha256").hex()
 
     def _settings(self) -> str:
-        return self._password(json.dumps([self._server.password, self._server.further, self._server.extensions]))
+        """Return their digest. It includes the release, which the twin must follow as the standby, without a switch."""
+        server = self._server
+        return self._password(json.dumps([server.password, server.further, server.extensions, os.getenv(_RELEASE)]))
 
     def _is_applied(self) -> bool:
         """Return whether the pair has this member's settings. Otherwise it must become the primary to apply them."""

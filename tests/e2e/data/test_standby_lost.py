@@ -83,6 +83,25 @@ def test_a_whole_restore_at_other_addresses_brings_back_both_members(env, app):
     assert sql(app, "SELECT word FROM t ORDER BY word") == ["after", "before"]
 
 
+def test_no_switch_comes_after_a_release_is_live(app):
+    def started():
+        """Return the start of the primary, and its timeline."""
+        return sql(app, "SELECT pg_postmaster_start_time(), left(pg_walfile_name(pg_current_wal_lsn()), 8)")
+
+    def twin():
+        return app.attempt(f"exec -a {DATABASE}-twin", "printenv", "MEMORY").stdout.strip()
+
+    former = whole(app)[0]["app"]
+    database = {"engine": "postgres", "version": 15, "name": "db", "standby": True, "memory": 320}
+    assert "switches" in app.write(databases={"DATABASE_URL": database}).utopia("deploy")
+    before = started()
+    lab.wait_for("the twin follows", lambda: twin() == "320", within=180, every=2)
+    assert whole(app)[0]["app"] == DATABASE
+    assert started() == before
+    if former != DATABASE:  # the twin's deployment may still refuse it
+        lab.wait_for("a switch back", lambda: not app.attempt("database switch --yes").returncode, within=60, every=2)
+
+
 def test_a_standby_that_lacks_rows_is_promoted_only_by_force(env, app):
     first, second = (each["host"] for each in whole(app))
     docker("kill", lab.container(NAME, second))
