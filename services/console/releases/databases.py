@@ -43,6 +43,7 @@ class Planned:
     lines: list[Change] = field(default_factory=list)
     findings: list[Finding] = field(default_factory=list)
     left: earlier.Left = field(default_factory=dict)  # after those that are due
+    paired: set[str] = field(default_factory=set)  # the names of those that have or get a standby
 
 
 async def plan(console: Console, app: Application, before: Spec | None, left: earlier.Left | None = None) -> Planned:
@@ -56,7 +57,8 @@ async def plan(console: Console, app: Application, before: Spec | None, left: ea
     for name, database in wanted.items():
         await _add(found, console, app, database, await gather(console, f"{app.team}/{name}"))
     if wanted and not (settings.has_backups or app.preview):
-        what = f"{settings.environment} has no destination for backups, so a database is lost with its host"
+        risk = "and a standby is no backup" if wanted.keys() <= found.paired else "so a database is lost with its host"
+        what = f"{settings.environment} has no destination for backups, {risk}"
         is_repeated = bool(before and wanted.keys() <= by_server(before.application.databases.values()).keys())
         found.findings.append(Finding(_KEY, what, refuses=False, is_danger=True, is_repeated=is_repeated))
     return found
@@ -110,6 +112,7 @@ async def _add(found: Planned, console: Console, app: Application, wanted: Datab
     parent = await preview_databases.parent(console, app, wanted)
     new = old.sized(wanted) if old else preview_databases.new(app, wanted, release, parent)
     new = new if app.preview else new.for_user(app.name, wanted)
+    found.paired.update([wanted.name] if new.standby else [])
     found.findings.extend(preview_databases.differences(new, parent))
     if not (reason := _reason(facts, old, new)):
         known = None if facts.running else (await health.of(console, [facts.live])).get(facts.app)
@@ -185,9 +188,10 @@ def _change(old: Server, new: Server) -> str:
         return "restarts, and gets a standby" if new.standby else "restarts with all rows, and without its standby"
     if new.sort != old.sort:
         return f"restarts; its present data sorts by `{new.sort}` only after `utopia database export` and `import`"
+    switches = ", and switches over" if new.standby else ""
     if replace(new, memory=old.memory, cpu=old.cpu) != old:
-        return "restarts with other settings"
-    return "restarts with other limits" if new != old else ""
+        return f"restarts with other settings{switches}"
+    return f"restarts with other limits{switches}" if new != old else ""
 
 
 async def _obstacles(

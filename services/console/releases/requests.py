@@ -243,7 +243,7 @@ def _job(console: Console, plan: Plan, request: Request, by: str, job_id: str) -
 async def _with_notes(console: Console, job: Job, plan: Plan) -> Job:
     """Return the job with what its end must say about a database, or about data that stays."""
     notes, undoable = list(plan.switch.notes), job.undoable and plan.switch.undoable
-    if job.kind.removes:
+    if job.kind.removes and not databases.generated(plan.facts.spec):  # `database remove` deletes the data next
         notes += [f"Its data: {each.text}." for each in plan.draft.changes if each.name == "data"]
     if job.kind.restarts and databases.generated(plan.draft.spec) and PASSWORD in job.revisions:
         users = await database_users.with_password(console, job.app)

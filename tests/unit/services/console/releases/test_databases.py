@@ -11,6 +11,7 @@ from stand_ins.planning_console import Planning, file, lines
 from services.console.errors import ConsoleError
 from services.console.platform import image_programs, registries
 from services.console.releases import databases as planning
+from services.console.releases import requests
 from services.console.rules import published
 from services.console.settings import Registry
 from utopia.client.databases import building
@@ -221,3 +222,26 @@ def test_a_new_redis_gets_no_image_that_may_evict(platform, monkeypatch, labels,
     monkeypatch.setattr(image_programs, "own_labels", own_labels)
     [due] = plan(platform, engine="redis", version=7)["databases"]
     assert (due["request"]["image"], bool(due["build"])) == (f"r.example.com/{image}", not labels)
+
+
+@pytest.mark.parametrize(("users", "wanted"), [((), {}), (("cart",), {"standby": True}), (("other",), {})])
+def test_a_pair_switches_over_and_is_not_lost_with_its_host(platform, monkeypatch, users, wanted):
+    monkeypatch.setattr(planning.standby, "findings", lambda *_: asyncio.sleep(0, []))
+    put(platform, replace(OLD, standby=users))
+    found = plan(platform, name="db", memory=400, **wanted)
+    assert ("other limits, and switches over" in str(lines(found))) == bool(users)
+    assert ("a standby is no backup" if users else "lost with its host") in str(found["warnings"])
+
+
+def test_the_removal_of_a_database_does_not_say_that_its_data_stays(platform, monkeypatch):
+    put(platform, replace(OLD, name="cart"))
+    assert "stays on" in str(lines(asyncio.run(platform.plan("remove"))))
+    made = []
+
+    async def with_notes(*given, real=requests._with_notes):
+        made.append(await real(*given))
+        return made[-1]
+
+    monkeypatch.setattr(requests, "_with_notes", with_notes)
+    asyncio.run(platform.do("remove"))
+    assert [job.notes for job in made] == [[]]
