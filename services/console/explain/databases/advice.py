@@ -127,6 +127,10 @@ def doubts(health: Health) -> list[Problem]:
     name = health.server.id
     if health.state == UNKNOWN:
         step = f"try again in a minute; if nothing changes, ask an operator about {health.host}"
+        if health.pair:
+            hosts = " and ".join(sorted(each.host for each in (health.pair.primary, health.pair.standby) if each.host))
+            step = "wait: if the primary's host is lost, a synchronous standby takes over within 30 s"
+            step += f". If nothing changes, ask an operator about {hosts}"
         return [Problem(f"The state of the database {name} is unknown: {health.text}.", next=[step])]
     if health.report.outdated == "image":
         text = f"The image of {name} tries no commits: only its free space and the server's answer are checked."

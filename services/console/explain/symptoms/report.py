@@ -13,7 +13,7 @@ from services.console.explain import evidence, restarts, traffic
 from services.console.explain.error_rates import Requests
 from services.console.explain.problem import Problem
 from services.console.explain.symptoms import answers, causes, exits, requests, worker
-from services.console.explain.symptoms.finding import LOGS, Finding, Json, added, with_cause
+from services.console.explain.symptoms.finding import LOGS, Finding, Json, added, with_cause, with_own_database
 from services.console.explain.visit import faults, visit
 from services.console.explain.why import Situation
 from services.console.logs import gaps, lines
@@ -51,7 +51,7 @@ async def in_explanation(console: Console, situation: Situation, document: Json,
             document = document | {"notes": [*document["notes"], note.document()]}
     with suppress(TimeoutError):
         found += await asyncio.wait_for(ending, _LEAST_SECONDS)
-    return added(document, found, quotes=quotes)
+    return added(document, [with_own_database(each, situation.settings) for each in found], quotes=quotes)
 
 
 async def reminders(console: Console, app: App, release: Release | None) -> list[str]:

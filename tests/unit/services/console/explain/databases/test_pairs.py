@@ -10,7 +10,7 @@ from stand_ins.shop_console import NOW, V2, task
 
 from services.console.explain import lost_data, reports
 from services.console.explain.databases import asking
-from services.console.explain.databases.report import parse
+from services.console.explain.databases.report import Report, parse
 from services.console.platform import marathon
 from services.console.records import specs
 from services.console.releases import standby
@@ -66,3 +66,13 @@ def test_a_lost_standby_is_the_only_problem(console, monkeypatch, stage):
     assert problem["next"] == ["ask an operator about agent-1; the database needs no restore"]
     if stage != "failing":  # a list does not ask Mesos, and this host still reports
         check_members(console, "1 of 2 members")
+
+
+def test_a_silent_primary_is_explained_with_its_standby(console, monkeypatch):
+    async def asked(settings, host, instances, real=asking._asked):
+        silent = dict.fromkeys(instances, Report(unknown="agent-2 does not answer"))
+        return silent if host == "agent-2" else await real(settings, host, instances)
+
+    monkeypatch.setattr(asking, "_asked", asked)
+    shown = str(asyncio.run(reports.explanation(console, "shop/db"))["risks"])
+    assert "standby takes over" in shown and "about agent-1 and agent-2" in shown
