@@ -167,7 +167,7 @@ class Database:
         _name,
         {},
         "Up to 10 more databases on this PostgreSQL or MariaDB, by the variable that gets the URL: `{QUEUE_URL: "
-        "queue}`.",
+        "queue}`. Names have a-z, 0-9 and `_`, but no hyphen.",
         hashed=False,
     )
     extensions: tuple[str, ...] = setting(
