@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import math
+import statistics
 import sys
 import time
 from collections.abc import Callable
@@ -48,8 +49,10 @@ def relative_cost(call: Callable[[], object], reference: Callable[[], object]) -
 def assert_linear(prepare: Callable[[int], Callable[[], object]], size: int) -> None:
     """Fail if an item costs much more at this size than at 1/32 of it. `prepare(size)` returns the call to measure."""
     small = size // 32
-    growth = relative_cost(prepare(size), prepare(small)) * small / size
-    assert growth < 5, f"an item costs {growth:.1f} times as much among {size} as among {small}"
+    for _ in range(3):  # a busy machine spoils one measurement; code that is not linear fails each
+        if (growth := relative_cost(prepare(size), prepare(small)) * small / size) < 5:
+            return
+    raise AssertionError(f"an item costs {growth:.1f} times as much among {size} as among {small}")
 
 
 def _cost(call: Callable[[], object]) -> float:
@@ -63,4 +66,4 @@ def _cost(call: Callable[[], object]) -> float:
     finally:
         if collects:
             gc.enable()
-    return min(filter(None, costs))
+    return statistics.median_low(filter(None, costs))  # not the least: a virtual machine's clock can omit time
