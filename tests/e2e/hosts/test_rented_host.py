@@ -19,7 +19,7 @@ from labs.guest_cloud import NODE, RentedHost, rented
 from labs.guest_cloud_disk import ADDRESS, FIRST_NAME, GATEWAY
 from labs.lab import bootstrap, healthy, say, wait_for
 
-from bootstrap.topology import config, plan
+from bootstrap.topology import backup, config, plan
 
 pytestmark = [pytest.mark.e2e, pytest.mark.nightly]
 
@@ -57,7 +57,7 @@ def host(tmp_path_factory: pytest.TempPathFactory) -> Iterator[RentedHost]:
 @pytest.fixture(scope="module")
 def phases(host: RentedHost) -> set[str]:
     """Set up the platform, and return the phases of that run."""
-    host.describe(NAME)
+    host.describe(NAME, **{backup.COMPONENT: {"destination": backup.OWN_MACHINES}})  # or `status` reports the data
     host.supply(plan.make(config.load(NAME)), progress)
     run = host.despite_crash(lambda: bootstrap("cluster", "--env", NAME, "--json", timeout=3 * SECONDS).expect())
     say(", ".join(f"{phase['name']} {phase['seconds']:.0f}" for phase in run.document["phases"]))
