@@ -1,6 +1,6 @@
 """The production topology of pillar/env/prod with one node of each kind, at addresses of a test network.
 
-It has every role of prod, with the sizes of a lab. The cluster `local` has three control nodes.
+It has the roles that prod names, with the sizes of a lab. The cluster `local` has three control nodes.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from typing import Any
 import yaml
 
 from bootstrap.base import paths
-from bootstrap.topology import config
+from bootstrap.topology import backup, config
 
 DROPPED = ("production", "driver")
 SETTINGS: dict[str, Any] = {
@@ -39,7 +39,7 @@ def topology(network: str) -> dict[str, Any]:
         if kind in kinds:
             continue
         kinds.add(kind)
-        roles = [role for role in node.roles if role not in prod["everywhere"]]
+        roles = [role for role in node.roles if role not in (*prod["everywhere"], backup.ROLE)]  # no file may name it
         entry: dict[str, Any] = {"address": str(next(addresses)), "roles": roles}
         entry |= {"zookeeper_id": node.zookeeper_id} if node.zookeeper_id else {}
         entry |= {"attributes": dict(node.attributes), "resources": RESOURCES} if "mesos-agent" in node.roles else {}
