@@ -57,7 +57,10 @@ def leftovers(settings: Settings, say: Say, *, prune: bool) -> list[str]:
 
 def remove(settings: Settings, name: str, say: Say) -> None:
     """Remove one backup. Its streams stay as long as they stand in for gaps of later backups."""
-    with store.removing(settings, _WAIT_SECONDS) as catalogue:
+    with (
+        store.lock(settings, places.BASES, seconds=_BASE_SECONDS),
+        store.removing(settings, _WAIT_SECONDS) as catalogue,
+    ):
         catalogue.find(name, lineage=settings.lineage)
         archive = Expiry(settings, catalogue)
         if apps := archive.only_base_of(name):

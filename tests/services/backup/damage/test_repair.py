@@ -10,7 +10,7 @@ import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from types import SimpleNamespace
 
 import pytest
@@ -248,8 +248,9 @@ def test_the_schedule_reads_back_only_if_that_is_set(tmp_path):
     assert now(site)["state"] == "ok" and not status.is_read_due(site.settings, time.time())
 
 
-def test_old_backups_are_removed_after_a_read_that_is_in_progress(tmp_path, monkeypatch):
-    first = (site := Site(tmp_path, keep=ONLY_LAST)).take()
+@contextmanager
+def read_in_progress(site, monkeypatch):
+    """Let a read of the destination last until the block waits for a lock, or ends."""
     reads, is_awaited, real = threading.Event(), threading.Event(), checking._check
 
     def slow(settings, catalogue, share):
@@ -264,10 +265,25 @@ def test_old_backups_are_removed_after_a_read_that_is_in_progress(tmp_path, monk
     with ThreadPoolExecutor(1) as pool:
         reading = pool.submit(commands.read_back, site.settings, print)
         assert reads.wait(60)
-        site.take()
-        is_awaited.set()
+        try:
+            yield
+        finally:
+            is_awaited.set()
         assert not reading.result()["damage"]
+
+
+def test_old_backups_are_removed_after_a_read_that_is_in_progress(tmp_path, monkeypatch):
+    first = (site := Site(tmp_path, keep=ONLY_LAST)).take()
+    with read_in_progress(site, monkeypatch):
+        site.take()
     assert status.last_retention(site.settings) == {"removed": [first.name], "retention": ""}
+
+
+def test_a_named_backup_is_removed_after_a_read_that_is_in_progress(tmp_path, monkeypatch):
+    first, second = (site := Site(tmp_path)).take(), site.take()
+    with read_in_progress(site, monkeypatch):
+        retention.remove(site.settings, first.name, print)
+    assert site.names() == [second.name]
 
 
 def test_an_absent_disk_and_a_changed_password_are_no_damage(tmp_path):
