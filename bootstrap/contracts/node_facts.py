@@ -22,6 +22,7 @@ from bootstrap.base import pace
 from bootstrap.ssh import sudo_password
 from bootstrap.topology.model import Port
 
+_UP = ("active", "reloading")  # a new route can reload HAProxy at any time
 SECONDS = 30.0  # for one question to a service: making an index took more than five on a computer of seven machines
 
 ANY_ADDRESS = ("*", "0.0.0.0", "::")  # noqa: S104 - as ss prints it, nothing is bound here
@@ -138,9 +139,7 @@ def left(facts: Facts, components: Iterable[str], salt: Path) -> list[str]:
     homes = {path.name: path.parts[-3] for kind in ("service", "timer") for path in salt.glob(f"*/files/*.{kind}")}
     ours, wanted = {line.removeprefix("./") for line in facts.lines("our-units")}, set(components)
     strange = sorted(name for name, component in homes.items() if component not in wanted and name in ours)
-    return [
-        name for name in strange if facts.units.get(name.removesuffix(".service"), {}).get("ActiveState") == "active"
-    ]
+    return [name for name in strange if facts.units.get(name.removesuffix(".service"), {}).get("ActiveState") in _UP]
 
 
 def not_running(facts: Facts, units: Iterable[str]) -> list[str]:
@@ -148,7 +147,7 @@ def not_running(facts: Facts, units: Iterable[str]) -> list[str]:
     wrong = []
     for unit in units:
         found = facts.units.get(unit, {"ActiveState": "stopped or not installed", "UnitFileState": ""})
-        if found["ActiveState"] != "active":
+        if found["ActiveState"] not in _UP:
             wrong.append(f"{unit} is {found['ActiveState']}")
         elif found["UnitFileState"] != "enabled":
             wrong.append(f"{unit} is not enabled, so it does not come back after a boot")

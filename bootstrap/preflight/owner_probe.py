@@ -25,7 +25,7 @@ def owner(order: dict[str, Any], running: list[str]) -> dict[str, Any]:
     forwards = _bytes("/proc/sys/net/ipv4/ip_forward").strip() == b"1"
     return {
         "files": _edited(order.get("files", [])),
-        "units": [units[index] for index, state in enumerate(states) if state == "active"],
+        "units": [units[index] for index, state in enumerate(states) if state in ("active", "reloading")],
         "settings": [
             [kind, path, (key or limit).replace("/", "."), value.strip()]
             for kind, patterns in order.get("overrides", {}).items()

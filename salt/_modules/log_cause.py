@@ -94,7 +94,7 @@ def _needs(unit):
 def _is_broken(unit):
     """Return whether it has failed or keeps crashing. With `Restart=always`, systemd never calls it failed."""
     restarts = int(unit.get("NRestarts") or 0)
-    if unit["ActiveState"] == "active":
+    if unit["ActiveState"] in ("active", "reloading"):
         age = time.monotonic() - int(unit.get("ExecMainStartTimestampMonotonic") or 0) / 1e6
         return restarts > 1 and age < _STEADY_SECONDS
     return unit["ActiveState"] == "failed" or (unit["ActiveState"] != "inactive" and restarts > 0)

@@ -36,7 +36,7 @@ def runs(name):
     unit = show(name)
     file = name if "." in name else f"{name}.service"
     linked = any(LINKS.glob(f"*.wants/{file}"))
-    return linked and (unit["ActiveState"], unit["UnitFileState"]) == ("active", "enabled")
+    return linked and unit["ActiveState"] in ("active", "reloading") and unit["UnitFileState"] == "enabled"
 
 
 def stale(names):

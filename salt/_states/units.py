@@ -6,6 +6,7 @@ from pathlib import Path
 
 OURS = Path("/etc/systemd/system")
 PACKAGED = Path("/lib/systemd/system")
+_UP = ("active", "reloading")
 JOB_SECONDS = 120  # a longer job continues without the run
 
 
@@ -19,7 +20,7 @@ def running(name):
     if __opts__["test"]:
         return _result(name, None, "would be started")
     # Salt skips `mod_watch` after a state with changes. But a unit that is already up may have read the old files.
-    outdated = "watch" in __low__ and __salt__["units.show"](name)["ActiveState"] in ("active", "activating")
+    outdated = "watch" in __low__ and __salt__["units.show"](name)["ActiveState"] in (*_UP, "activating")
     __salt__["units.stretch"](name)
     done = _start(name)
     if outdated and not done["retcode"]:
@@ -86,7 +87,7 @@ def regenerated(name, file, pattern):
 def not_packaged(name):
     """Stop `name` if the package's unit runs. A boot starts that one if our file is missing."""
     unit = __salt__["units.show"](name)
-    if unit["ActiveState"] != "active" or (OURS / f"{name}.service").exists():
+    if unit["ActiveState"] not in _UP or (OURS / f"{name}.service").exists():
         return _result(name, True, "the package's unit does not run")
     if __opts__["test"]:
         return _result(name, None, "the package's unit would be stopped")

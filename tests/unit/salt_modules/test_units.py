@@ -57,6 +57,7 @@ def test_units_whose_files_are_not_what_systemd_has_read_are_reported_in_one_que
     ("differs", "runs"),
     [
         ({}, True),
+        ({"ActiveState": "reloading"}, True),
         ({"ActiveState": "failed"}, False),
         ({"UnitFileState": "disabled"}, False),
         ({"UnitFileState": ""}, False),

@@ -66,6 +66,11 @@ def facts() -> Facts:
     return Facts("n1", ANSWER, 0.0, 1.0)
 
 
+def test_a_unit_runs_while_it_reloads() -> None:
+    reloading = Facts("n1", ANSWER.replace("ActiveState=active", "ActiveState=reloading"), 0.0, 1.0)
+    assert not_running(reloading, ["ssh"]) == []
+
+
 def test_units(facts: Facts) -> None:
     assert not_running(facts, ["ssh"]) == []
     assert not_running(facts, ["nginx"]) == ["nginx is not enabled, so it does not come back after a boot"]
