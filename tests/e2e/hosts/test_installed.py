@@ -116,7 +116,7 @@ def closed(home: Path, mirror: Path) -> Closed:
 
 def test_the_mirror_has_the_tool_that_created_it(wheel: Path, mirror: Path) -> None:
     def content(archive: zipfile.ZipFile, member: zipfile.ZipInfo) -> object:
-        # RECORD follows the order of packing. A checkout adds the pages at old paths last; an installation has them.
+        # RECORD follows the order of packing.
         listing = member.filename.endswith(".dist-info/RECORD")
         return sorted(archive.read(member).splitlines()) if listing else member.CRC
 
