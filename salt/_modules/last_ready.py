@@ -17,7 +17,7 @@ from pathlib import Path
 
 FOLDER = Path("/var/lib/utopia/last-ready")
 # Files that show a program's version, and artifacts.
-_PROGRAM = re.compile(r"/var/lib/dpkg/.*|/opt/.*|/var/lib/utopia/.*-release|/var/cache/utopia/artifacts/.*")
+_PROGRAM = re.compile(r"/var/lib/dpkg/.*|/opt/.*|/var/lib/utopia/.*-release|/var/cache/utopia/artifacts/.*|.*/\.whole")
 _CA = "/etc/utopia/ca.crt"  # phase salt writes it for all services, so no service takes it back
 _RUNTIME = "/run/"  # other units write these files, and would not know an earlier content
 _START = re.compile(rb"^ExecStart=(/opt/\S+)", re.MULTILINE)

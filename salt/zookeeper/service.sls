@@ -19,6 +19,7 @@ mark zookeeper for a restart when it runs with old files:
       - /etc/zookeeper/jvm.options
       - /etc/zookeeper/node.pem
       - /etc/zookeeper/simplelogger.properties
+      - {{ jars }}/.whole  # a repair writes it again, and Java has skipped the damaged jars
 
 start zookeeper:
   units.running:

@@ -15,3 +15,11 @@ def test_other_jars_get_another_folder_and_so_a_new_unit(render, minions):
     }
     units = [each["files"]["/etc/systemd/system/zookeeper.service"] for each in render(paths.SALT, nodes).values()]
     assert len({re.findall(r"-cp /etc/zookeeper:(/usr/lib/utopia/zookeeper/\S+)/\* ", unit)[0] for unit in units}) == 3
+
+
+def test_repaired_jars_restart_the_server(render, minions):
+    pillar = next(node["pillar"] for node in minions("small").values() if "zookeeper" in node["pillar"]["components"])
+    chunks = render(paths.SALT, {"one": {"pillar": pillar | {"components": ["zookeeper"]}}})["one"]["chunks"]
+    (seal,) = (each["mark"] for each in chunks if each["__id__"] == "unpack zookeeper")
+    (files,) = (each["files"] for each in chunks if (each["state"], each["fun"]) == ("restart", "marked"))
+    assert seal in files

@@ -72,6 +72,7 @@ def test_neither_the_ca_nor_an_artifact_is_copied(copies):
 
 def test_a_program_never_goes_back(copies, tmp_path):
     stamps = ["/var/lib/dpkg/info/haproxy.list", "/opt/utopia/services/part-web", "/var/lib/utopia/marathon-release"]
+    stamps.append("/usr/lib/utopia/zookeeper/3.9.7-f5f5f5f5/.whole")
     unit, options = tmp_path / "index.service", tmp_path / "jvm.options"
     write(unit, b"[Service]\nExecStart=/opt/index-8.1/bin/index\n")
     write(options, b"-Xmx1g")
