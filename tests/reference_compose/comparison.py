@@ -4,6 +4,7 @@ import re
 from typing import Any, NamedTuple
 
 _SHORTER, _LONGER = 4, 8  # seconds by which a time may differ. Load delays a check or a kill on the platform
+_NET_RAW = 1 << 13  # its bit among the capabilities
 _TIMES = ("check interval", "stop time")
 _RANDOM = re.compile(r"[0-9a-f]{12}")  # the host name of a container without `hostname`
 _VARIABLE, _PATH = r"(check )?variable (?P<item>.*)", r"(content|executable|writable) (?P<item>.*)"
@@ -27,6 +28,7 @@ _NAMED_BY = (
     (r"(content|writable) /scratch", "missing", r"^left out tmpfs: "),
     (r"read-only root|writable /srv", ".*", r"^left out read_only: "),
     (r"stop time", "changed", r"^check stop_grace_period: without it"),
+    (r"capabilities", "no NET_RAW", r"^check init: .*removes NET_RAW"),
     (r"capabilities", "changed", r"^left out cap_drop: "),
     (r"terminal|(check )?variable TERM", "missing", r"^left out tty: "),
     (r"shared memory", "changed", r"^check shm_size: "),
@@ -72,6 +74,8 @@ def _how(difference, who):
     aspect, compose, platform = difference
     if compose is None or compose is False:
         return "added"
+    if aspect == "capabilities" and platform and int(compose, 16) & ~_NET_RAW == int(platform, 16):
+        return "no NET_RAW"
     if platform is not None and platform is not False:
         return "changed"
     if aspect.startswith("name "):  # who answered in Compose

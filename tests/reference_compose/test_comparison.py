@@ -5,6 +5,7 @@ from reference_compose import comparison, projects
 
 from utopia.init.compose.conversion import converting, images
 from utopia.init.compose.reading import loading
+from utopia_lib.model import definition
 
 SEEN = {
     "arguments": ["a b"],
@@ -44,6 +45,20 @@ def test_the_usual_lines_excuse_no_change_and_no_loss(aspect, usual):
 def test_a_usual_difference_needs_its_line(more, usual):
     compose = SEEN | {"name own": {"8080": "0"}}
     assert [len(comparison.unnamed(compose, compose | more, lines)) for lines in (usual, [])] == [0, 1]
+
+
+def test_the_line_about_a_closed_environment_names_only_the_loss_of_net_raw(usual):
+    docker, closed, fewer = ({"capabilities": each} for each in ("a80425fb", "a80405fb", "a80405fa"))
+    assert comparison.unnamed(docker, closed, usual) == []
+    assert comparison.unnamed(docker, closed, []) and comparison.unnamed(docker, fewer, usual)
+
+
+@pytest.mark.parametrize(("keys", "seconds"), [("expose: [80]", 20), ("command: work", 60)])
+def test_the_report_names_the_time_to_stop_that_the_file_gets(tmp_path, keys, seconds):
+    projects.write(tmp_path, {"compose.yaml": f"services: {{a: {{image: a, {keys}}}}}"})
+    (draft,) = converting.convert(loading.load(tmp_path, {}), tmp_path, "shop", lambda _: None)
+    assert definition.read(converting.text(draft), "utopia.yaml", "local").update.stop == seconds
+    assert any(f"has {seconds} s to stop" in note.reason for note in draft.notes)
 
 
 def test_a_line_names_only_its_own_path_or_variable():
