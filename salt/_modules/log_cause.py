@@ -33,7 +33,7 @@ _CAUSES = [
     )
 ]
 # bootstrap/phases/stores.py looks for the lines of `_of_store`. Often, only the frames of a trace show what was read.
-# A member of an ensemble logs only the first, because our options of Java end it before the second.
+# A member of an ensemble logs only the first if it meets the damage after its start.
 _LAST_WORDS = re.compile(
     r"Unable to load database on disk|Unexpected exception, exiting abnormally"
     r"|fatal exception while booting Elasticsearch"
