@@ -90,7 +90,7 @@ def test_the_journal_alone_names_the_damage_of_a_member(monkeypatch):
         lab.write()
         lab.harm("n1", LOGS, "changed")
         log = lab.launch("n1", subprocess.PIPE).communicate(timeout=300)
-        assert b"Saw java.lang.RuntimeException, aborting" in log[0]
+        assert b"Unexpected exception, exiting abnormally" in log[1]
         error = error_of(lab.cluster, lab.unit, (log[1] + log[0]).decode().splitlines())
         assert error.cause.startswith("the store of zookeeper is damaged on n1")
 
