@@ -38,10 +38,6 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run the phases of the rotation. After a failure or a pause, the same command completes it."""
-    from bootstrap.operations.rotation import steps
-    from bootstrap.operations.run import run_operation
-    from bootstrap.phases import Context
-    from bootstrap.state import rotation
     from bootstrap.topology import config, plan
 
     if args.list == bool(args.what) or (args.list and (args.until or args.plan)):
@@ -51,6 +47,11 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     made = plan.make(config.load(args.env))
     if args.list:
         return _list(made, report)
+    from bootstrap.operations.rotation import steps
+    from bootstrap.operations.run import run_operation
+    from bootstrap.phases import Context
+    from bootstrap.state import rotation
+
     record = rotation.read(made.env)
     names = steps.names_of(made, args.what, record)
     phases = steps.phases(made, args.what, record, args.until)

@@ -21,7 +21,6 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
     """Run for the Vagrantfile. People use `vagrant up`."""
     from bootstrap.base import paths
     from bootstrap.drivers import emulation, vagrant
-    from bootstrap.phases.execute import exclusive
     from bootstrap.state import state_folder
     from bootstrap.topology import config, parts
 
@@ -34,6 +33,8 @@ def run(args: argparse.Namespace, report: Report) -> ExitStatus:
         )
     created = parts.created(cluster)
     if args.prepare:
+        from bootstrap.phases.execute import exclusive  # slow, and every command of Vagrant waits for the other case
+
         vagrant.refuse_other_dotfile(created)
         if slow := emulation.warning(created):
             report.warning(slow)
