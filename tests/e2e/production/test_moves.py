@@ -82,6 +82,7 @@ def test_the_older_release_sets_it_up(site):
     Path(site.spec).parent.mkdir(exist_ok=True)
     Path(site.spec).write_text(yaml.safe_dump(document))
     site.set("mesos-agent", exec=True)
+    site.set("utopia-links", closed=False)  # or `status` reports the opening after the upgrade
     site.set("docker", config={"data-root": "/var/lib/docker/first"})  # in a container, only this volume will do
     site.rent(FIRST, 10)
     for number, member in enumerate(MEMBERS, start=2):
