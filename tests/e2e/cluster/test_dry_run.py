@@ -111,6 +111,8 @@ def _pillar(made: plan.Plan, node: str) -> dict[str, Any]:
     secrets = {name: f"secret-of-{name}" for name in made.secrets[node]}
     pillar = {**made.pillar, **made.node_pillar[node], "secrets": secrets}
     pillar["artifacts"] = {"url": f"file://{STORE}", "files": files}
+    if "backup" in made.node_pillar[node]:  # phase salt adds these
+        pillar["backup"] = {**pillar["backup"], "lineage": "0123456789abcdef", "release": "1.2.3"}
     if node in made.certificates:
         pillar |= {"certificate": "CERTIFICATE\n", "key": "KEY\n"}
     return json.loads(json.dumps(pillar))
