@@ -29,7 +29,7 @@ STATED = {
     r"|/etc/ld\.so\.cache",
     "the backup copies of the account files": r"/etc/(passwd|group|shadow|gshadow|subuid|subgid)-",
     "systemd's own state": r"/var/lib/systemd/.*",
-    "data and backups": r"/var/lib/utopia-data(/.*)?",
+    "data and backups": r"/var/lib/utopia-(data|kept)(/.*)?",
 }
 
 

@@ -18,7 +18,7 @@ import yaml
 from clients import host_memory
 from clients.marathon_api import IMAGE, SERVER
 from clients.packet_capture import streams_of
-from harness.waiting import eventually
+from labs import sleeping_salt
 from labs.bare_hosts import JUMP, USER
 from labs.lab import say
 from labs.laptop import HOME, REPOSITORY, Laptop
@@ -57,13 +57,10 @@ with subprocess.Popen(["bootstrap", "tunnel", "--env", "{NAME}"], stdout=subproc
     finally:
         tunnel.terminate()
 """
-SALT_STATES = "systemctl is-active salt-awake salt-master salt-api salt-minion | sort -u"
 
 
 def let_salt_sleep(network: RentedNetwork) -> None:
-    """Make Salt's last use look old, instead of waiting for minutes."""
-    command = f"touch -d '1 hour ago' /run/utopia/salt-used; {SALT_STATES}"
-    eventually(lambda: network.provider.run(HOST, command).split() == ["inactive"], 120, "a sleeping Salt")
+    sleeping_salt.let_sleep(lambda command: network.provider.run(HOST, command))
 
 
 def answer(laptop: Laptop, shown: str, path: str = "") -> str:
@@ -160,7 +157,7 @@ def test_the_host_has_memory_left_for_applications(laptop: Laptop, network: Rent
 def test_salt_sleeps_through_the_status_and_wakes_for_its_command(laptop: Laptop, network: RentedNetwork) -> None:
     let_salt_sleep(network)
     laptop.run(*STATUS)
-    assert network.provider.run(HOST, SALT_STATES).split() == ["inactive"]
+    assert network.provider.run(HOST, sleeping_salt.STATES).split() == ["inactive"]
     assert f"{NODE}: True" in network.provider.run(HOST, "/opt/saltstack/salt/bin/salt --out=txt '*' test.ping")
 
 

@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 import yaml
 from clients.marathon_api import IMAGE, SERVER
-from labs import host_snapshot
+from labs import host_snapshot, sleeping_salt
 from labs.bare_hosts import JUMP, Bare, BareHosts
 from labs.lab import bootstrap, say, start, wait_for
 
@@ -30,7 +30,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.nightly, pytest.mark.timeout(2400)]
 NUMBER = os.environ.get("UTOPIA_E2E_UNINSTALL", "152")
 NAME, NODE, ADDRESS = "spare", "admin-1", f"172.30.{NUMBER}.10"
 HOST = JUMP  # the only name that lets the operator in directly. The setup renames it
-DATA, BACKUPS = "/var/lib/utopia-data/e2e/shop", "/srv/backups"
+DATA, KEPT, BACKUPS = "/var/lib/utopia-data/e2e/shop", "/var/lib/utopia-kept", "/srv/backups"
 # Like a database, it needs some seconds to stop.
 _RECORD = 'trap "sleep 3; echo stopped >>/data/log; exit" TERM; echo started >>/data/log'
 SHOP = {
@@ -166,7 +166,7 @@ def test_the_plan_shows_what_the_host_has(spare: Spare, bare: host_snapshot.Snap
 
 
 def test_data_and_backups_stay_and_are_named(spare: Spare, removed: dict) -> None:
-    assert {each["path"] for each in removed["kept"][NODE]} == {"/var/lib/utopia-data", BACKUPS}
+    assert {each["path"] for each in removed["kept"][NODE]} == {"/var/lib/utopia-data", KEPT, BACKUPS}
     assert spare.run(f"cat {DATA}/log").split() == ["started", "stopped"]
     assert Path(removed["state_folder"], "secrets/given-backup-password").exists()
     assert removed["left"] == {}
@@ -213,9 +213,10 @@ def test_the_heartbeat_reaches_the_container_of_the_owner(spare: Spare) -> None:
 def test_the_docker_of_the_owner_stays_also_when_all_data_goes(spare: Spare, with_docker) -> None:
     before, _, had = with_docker
     spare.run("rm /var/lib/utopia/originals/.accounts")  # as on a host of 0.4.0
+    sleeping_salt.let_sleep(spare.run)  # it was awake for the first removal
     answer = spare.uninstall("--delete-data", "--delete-backups")
     assert (answer["kept"], answer["left"]) == ({}, {})
-    assert spare.run(f"ls -A {BACKUPS}; test ! -e /var/lib/utopia-data") == ""
+    assert spare.run(f"ls -A {BACKUPS}; test ! -e /var/lib/utopia-data; test ! -e {KEPT}") == ""
     assert spare.run(_DOCKER_HAS) == had
     assert sorted(spare.run("docker ps --format '{{.Names}}'").split()) == ["mine", "once"]
     assert "169.254.53.53" not in spare.run("docker exec mine /busybox cat /etc/resolv.conf")
