@@ -20,7 +20,7 @@ FOLDER = Path("/var/lib/utopia/last-ready")
 _PROGRAM = re.compile(r"/var/lib/dpkg/.*|/opt/.*|/var/lib/utopia/.*-release|/var/cache/utopia/artifacts/.*|.*/\.whole")
 _CA = "/etc/utopia/ca.crt"  # phase salt writes it for all services, so no service takes it back
 _RUNTIME = "/run/"  # other units write these files, and would not know an earlier content
-_START = re.compile(rb"^ExecStart=(/opt/\S+)", re.MULTILINE)
+_START = re.compile(rb"^ExecStart=(?:(/opt/\S+)|(?:.*\\\n)*.* -cp (\S+))", re.MULTILINE)
 
 
 def watch(name, files, probe):
@@ -101,7 +101,7 @@ def _unread(name, files):
 
 
 def _same_program(*units):
-    """Return false for units that start different programs: the path of Elasticsearch contains its version."""
+    """Return false for units that start different programs: the paths of Elasticsearch and of jars have versions."""
     return len({tuple(_START.findall(base64.b64decode(unit["content"]))) for unit in units if unit}) <= 1
 
 

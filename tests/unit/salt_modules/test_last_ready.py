@@ -9,6 +9,8 @@ import time
 
 import pytest
 
+from bootstrap.base import paths
+
 
 @pytest.fixture
 def copies(load, tmp_path):
@@ -83,6 +85,17 @@ def test_a_program_never_goes_back(copies, tmp_path):
     write(options, b"-Xmx1")
     assert copies.restore("index", lambda: True) == [str(options)]
     assert b"8.2" in unit.read_bytes()
+
+
+@pytest.mark.parametrize(("jars", "goes_back"), [("3.9.7", True), ("3.9.8", False)])
+def test_the_unit_of_zookeeper_goes_back_only_with_the_same_jars(copies, tmp_path, jars, goes_back):
+    unit, template = tmp_path / "zookeeper.service", (paths.SALT / "zookeeper/files/zookeeper.service").read_text()
+    write(unit, old := template.replace("{{ jars }}", "/usr/lib/utopia/zookeeper/3.9.7").encode())
+    copies.watch("zookeeper", [str(unit)], "zookeeper")
+    copies.keep("zookeeper")
+    write(unit, new := template.replace("{{ jars }}", f"/usr/lib/utopia/zookeeper/{jars}").encode() + b"Nice=5\n")
+    assert copies.restore("zookeeper", lambda: True) == ([str(unit)] if goes_back else [])
+    assert unit.read_bytes() == (old if goes_back else new)
 
 
 def test_a_folder_in_the_place_of_a_file_harms_neither_itself_nor_the_copy(copies, tmp_path):
