@@ -127,7 +127,7 @@ def _hand_over(cursor, name, folder, user):
 def _remove(name, folder):
     """Return a remark if its packages stay. The unit goes last, so that the next run continues an interrupted one."""
     _systemctl("disable", "--quiet", "--now", name)
-    ours = [*_FILES[name], f"var/lib/utopia/last-ready/{name}", f"var/lib/utopia/restart-needed/{name}"]
+    ours = [*_FILES[name], f"var/lib/utopia/last-ready/{name}.*", f"var/lib/utopia/restart-needed/{name}"]
     for place, patterns in ((ROOT, ours), (folder, _STATE[name])):
         for path in [path for pattern in patterns for path in place.glob(pattern)]:
             shutil.rmtree(path) if path.is_dir() else path.unlink()

@@ -9,7 +9,8 @@ forget the secrets and the records of utopia-backup:
       - /etc/systemd/system/utopia-backup.service
       - /etc/utopia-backup
       - /var/lib/utopia-backup
-      - /var/lib/utopia/last-ready/utopia-backup
+      - /var/lib/utopia/last-ready/utopia-backup.files
+      - /var/lib/utopia/last-ready/utopia-backup.watched
       - /var/lib/utopia/restart-needed/utopia-backup
     - require:
       - units: stop taking backups

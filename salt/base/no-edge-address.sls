@@ -21,6 +21,7 @@ remove the files of edge-address:
       - /usr/lib/utopia/edge-address
       - /var/lib/edge-address
       - /var/lib/utopia/last-ready/edge-address.files
+      - /var/lib/utopia/last-ready/edge-address.watched
       - /var/lib/utopia/restart-needed/edge-address
     - require:
       - units: stop watching this edge

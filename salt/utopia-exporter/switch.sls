@@ -19,7 +19,8 @@ remove newrelic-infra for utopia-exporter:
 {%- endfor %}
       - /etc/apt/sources.list.d/newrelic-infra.sources
       - /etc/utopia/apt/newrelic-infra.sources
-      - /var/lib/utopia/last-ready/newrelic-infra
+      - /var/lib/utopia/last-ready/newrelic-infra.files
+      - /var/lib/utopia/last-ready/newrelic-infra.watched
       - /var/lib/utopia/restart-needed/newrelic-infra
     - require:
       - service: stop newrelic-infra for utopia-exporter

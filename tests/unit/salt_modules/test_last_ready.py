@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import random
+import re
 import stat
 import time
 
@@ -114,3 +115,14 @@ def test_a_folder_in_the_place_of_a_file_harms_neither_itself_nor_the_copy(copie
 def test_the_key_of_an_earlier_boot_never_comes_back(copies):
     copies.watch("haproxy", ["/run/utopia-access-log", "/etc/own"], "haproxy")
     assert copies.watched("haproxy")["files"] == ["/etc/own"]
+
+
+def test_states_that_remove_a_service_name_the_files_with_its_secrets(copies, tmp_path):
+    (tmp_path / "password").write_text("secret")
+    copies.watch("shop", [str(tmp_path / "password")], "probe")
+    copies.keep("shop")
+    written = {path.suffix for path in copies.FOLDER.iterdir()}
+    texts = {path: path.read_text() for kind in ("sls", "jinja", "py") for path in paths.SALT.rglob(f"*.{kind}")}
+    named = {path: set(re.findall(r"last-ready/[^.\n\"]*(\.[\w*]+)?", text)) for path, text in texts.items()}
+    assert any(named.values())
+    assert {path: ends for path, ends in named.items() if ends not in (set(), written, {".*"})} == {}
