@@ -8,6 +8,7 @@ import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import parse_qsl
 
 from services.console.platform.service import Service
 
@@ -20,9 +21,9 @@ def served(service: Service) -> Iterator[str]:
         def log_message(self, *_: object) -> None: ...
 
         def do_GET(self) -> None:
-            query = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-            path = self.path.partition("?")[0]
-            answer = asyncio.run(service.request("GET", path, json.loads(query) if query else None))
+            sent = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            path, _, query = self.path.partition("?")
+            answer = asyncio.run(service.request("GET", path, json.loads(sent or "null"), query=dict(parse_qsl(query))))
             body = json.dumps(answer.document).encode()
             self.send_response(answer.status)
             self.send_header("Content-Length", str(len(body)))
