@@ -46,6 +46,8 @@ def pytest_runtest_makereport(item: pytest.Item):
     report = yield
     if report.failed:
         item.config.stash[FAILED_STEP] = item.nodeid
+        if any(map(item.get_closest_marker, parts.LONG)):  # pytest's own report may come an hour later
+            say(f"{item.nodeid} has failed:\n{report.longreprtext}")
         _suspect(item)
     return report
 
