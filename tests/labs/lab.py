@@ -138,7 +138,19 @@ def in_phase(phase: str, seen: int, env: str = NAME) -> bool:
     return any(event["event"] == "phase-start" and event["phase"] == phase for event in events(env)[seen:])
 
 
-def healthy(env: str = SPEC) -> bool:
+@dataclass(frozen=True)
+class Health:
+    """True without problems. A wait that fails shows them."""
+
+    problems: list[Any]
+
+    def __bool__(self) -> bool:
+        return not self.problems
+
+
+def healthy(env: str = SPEC) -> Health:
     """Return whether `bootstrap status` finds no problem of a service. Alerts outlast a fault by up to ten minutes."""
-    found = bootstrap("status", "--env", env, "--json", timeout=180).document.get("found")
-    return bool(found) and not any(row["state"] in ("failed", "degraded", "unknown") for row in found)
+    document = bootstrap("status", "--env", env, "--json", timeout=180).document
+    if not document.get("found"):
+        return Health([document])
+    return Health([row for row in document["found"] if row["state"] in ("failed", "degraded", "unknown")])
