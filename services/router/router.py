@@ -19,7 +19,7 @@ from services.router.marathon.client import MarathonClient
 from services.router.marathon.watcher import Watcher
 from services.router.older import inherited
 from services.router.reporter import Reporter
-from services.router.rules.claims import Problem
+from services.router.rules.claims import Problem, Readings
 from services.router.rules.codec import Rule
 from services.router.rules.routes import Routes, check, make
 from services.router.rules.store import RuleStore, StoreError
@@ -98,6 +98,7 @@ class Router:
             stopping=Stopping(self.controller.usage, self.targets.address),
         )
         self.owners: dict[str, str] = known.owners  # of host names, paths, ports and rules
+        self.readings = Readings()
         self._contested: dict[str, str] = {}  # the owners of those that several applications ask for
         self._shared: dict[str, str] = {}  # the same from ZooKeeper, as this edge followed it last
         self._logged: set[Problem] = set()
@@ -132,7 +133,8 @@ class Router:
         stored = self.store.rules.get(app)
         if stored and stored.acl == text and inherited.entry(app) in self.owners:
             return  # scripts write their rule again with each deployment
-        parsed = check(text, app, self.watcher.apps, self.store.rules, settings=self.settings, kept=self.owners)
+        apps, rules = self.watcher.apps, self.store.rules
+        parsed = check(text, app, apps, rules, settings=self.settings, kept=self.owners, readings=self.readings)
         if not parsed.hosts:
             try:
                 await self.verdicts.check([parsed.text])
@@ -210,6 +212,7 @@ class Router:
             servers=self.targets.servers,
             refused=self.verdicts.refused,
             kept=kept,
+            readings=self.readings,
         )
         self.targets.end()
         if may_wait and self.targets.is_busy:  # HAProxy may serve these tasks already

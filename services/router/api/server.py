@@ -147,7 +147,8 @@ async def checks(request: web.Request) -> web.Response:
     rule = rule_of(document)
     app = view.app(view.trimmed({**document, "id": rule.app}))
     auth.login(request).require([app.id])
-    found = trial(app, rule.acl, router.watcher.apps, router.store.rules, settings=router.settings, kept=router.owners)
+    apps, rules = router.watcher.apps, router.store.rules
+    found = trial(app, rule.acl, apps, rules, settings=router.settings, kept=router.owners, readings=router.readings)
     return _json({"problems": [asdict(problem) for problem in found]})
 
 

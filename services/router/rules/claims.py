@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from services.router.haproxy.model import NAME, PLAIN, Shape
@@ -29,6 +29,29 @@ class Problem:
     app: str
     source: str
     message: str
+
+
+class Readings:
+    """Remembers what each application asks for. Every plan, rule and task needs the claims of all, and changes one."""
+
+    def __init__(self) -> None:
+        self._known: dict[str, tuple[object, list[Claim], list[Problem]]] = {}
+
+    def claims(
+        self, app: App, rule: Rule | None, settings: Settings, refused: Mapping[str, str], problems: list[Problem]
+    ) -> list[Claim]:
+        """Return `Reader.claims`. Read only if an argument differs from the last time."""
+        given = (app, rule, settings, dict(refused))
+        if app.id not in self._known or self._known[app.id][0] != given:
+            found: list[Problem] = []
+            self._known[app.id] = given, Reader(app, settings, found).claims(rule, refused), found
+        _, claims, found = self._known[app.id]
+        problems += found
+        return list(claims)
+
+    def keep(self, apps: Container[str]) -> None:
+        """Forget all other applications."""
+        self._known = {app: each for app, each in self._known.items() if app in apps}
 
 
 class Reader:

@@ -16,7 +16,7 @@ from services.router.haproxy import counts
 from services.router.haproxy.model import Acl, Backend, Listener, Maps, Server, Split, Wanted
 from services.router.older import default_paths, inherited
 from services.router.rules import canaries, groups
-from services.router.rules.claims import Problem, Reader
+from services.router.rules.claims import Problem, Readings
 from services.router.rules.codec import Rule
 from services.router.rules.owners import RANK, Claim, owner, settle
 from services.router.settings import Settings
@@ -51,14 +51,16 @@ def make(
     servers: Callable[[App, int], tuple[Server, ...]],
     refused: Mapping[str, str],
     kept: Mapping[str, str],
+    readings: Readings | None = None,
 ) -> Routes:
     """Return the routes of all applications.
 
     `servers` returns the tasks that serve a port. `refused`: texts of rules that HAProxy rejects, each with the reason.
-    `kept`: the owners until now.
+    `kept`: the owners until now. `readings` only saves work.
     """
     problems: list[Problem] = []
-    claims = _claims(apps, rules, settings, refused, problems, kept=kept)
+    (readings := readings or Readings()).keep(apps)
+    claims = _claims(apps, rules, settings, refused, problems, kept=kept, readings=readings)
     settled = settle(claims, kept)
     records = {key: kept[key] for key in {inherited.entry(claim.app.id) for claim in claims if claim.inherited}}
     records |= {} if settings.default_routes else default_paths.remaining(claims, kept)
@@ -83,14 +85,16 @@ def check(
     *,
     settings: Settings,
     kept: Mapping[str, str],
+    readings: Readings | None = None,
 ) -> acl.Parsed:
     """Check a rule before it is stored, and return it. Raises RuleError, also for what another owner has now."""
     parsed = acl.parse(text)
     known = {**{one: App(one) for one in (*rules, app)}, **apps}  # a rule may come before its application
-    now = settle(_claims(known, rules, settings, {}, [], kept=kept), kept)
+    now = settle(_claims(known, rules, settings, {}, [], kept=kept, readings=readings), kept)
     problems: list[Problem] = []
     others = {key: value for key, value in kept.items() if key != inherited.entry(app)}
-    asked = _claims(known, {**rules, app: Rule(app, {"Acl": text})}, settings, {}, problems, kept=others)
+    stored = {**rules, app: Rule(app, {"Acl": text})}
+    asked = _claims(known, stored, settings, {}, problems, kept=others, readings=readings)
     then = settle(asked, now.owners)
     problems += [Problem(claim.app.id, claim.source, why) for claim, why in then.refused]
     for problem in problems:
@@ -107,12 +111,13 @@ def trial(
     *,
     settings: Settings,
     kept: Mapping[str, str],
+    readings: Readings | None = None,
 ) -> list[Problem]:
     """Return the new problems that an application would have with this definition and this rule, or none for ""."""
 
     def outcome(known: Mapping[str, App], stored: Mapping[str, Rule], owners: Mapping[str, str]) -> _Outcome:
         problems: list[Problem] = []
-        settled = settle(_claims(known, stored, settings, {}, problems, kept=kept), owners)
+        settled = settle(_claims(known, stored, settings, {}, problems, kept=kept, readings=readings), owners)
         problems += [Problem(claim.app.id, claim.source, why) for claim, why in settled.refused]
         return settled.owners, [problem for problem in problems if problem.app == app.id]
 
@@ -131,15 +136,17 @@ def _claims(
     problems: list[Problem],
     *,
     kept: Mapping[str, str],
+    readings: Readings | None,
 ) -> list[Claim]:
     """Return what all applications ask for."""
+    readings = readings or Readings()
     claims: list[Claim] = []
     for _, app in sorted(apps.items()):
         if canaries.is_canary(app):
             continue
         with _alone(app.id, problems):
             its = replace(settings, default_routes=True) if default_paths.entry(app.id) in kept else settings
-            own = Reader(app, its, problems).claims(rules.get(app.id), refused)
+            own = readings.claims(app, rules.get(app.id), its, refused, problems)
             if record := kept.get(inherited.entry(app.id)):
                 own, notes = inherited.claims(app, rules.get(app.id), record, own, its)
                 problems += notes
