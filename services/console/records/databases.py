@@ -14,7 +14,7 @@ from services.console.records.spec import load
 from utopia_lib.model.databases import pair, server
 from utopia_lib.model.definition import Application, storing
 from utopia_lib.model.definition.databases import PASSWORD, password_name
-from utopia_lib.model.definition.labels import STANDBY
+from utopia_lib.model.definition.labels import DATABASE, STANDBY
 
 
 def last_settings(facts: Facts) -> Application | None:
@@ -32,7 +32,9 @@ async def listed(console: Console, teams: Collection[str] | None) -> list[Json]:
     """Return the databases of these teams, or of all. Raise AwayError."""
     names = [app for app in sorted(await history.apps(console.store)) if teams is None or app.split("/")[0] in teams]
     apps = await marathon_lists.apps(console)
-    return [row for row in await asyncio.gather(*(_row(console, app, apps) for app in names)) if row]
+    others = {each["id"].strip("/") for each in apps if DATABASE not in (each.get("labels") or {})}
+    rows = await asyncio.gather(*(_row(console, app, apps) for app in names if app not in others))
+    return [row for row in rows if row]
 
 
 async def _row(console: Console, app: str, apps: Sequence[Json]) -> Json | None:

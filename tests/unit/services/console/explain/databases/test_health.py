@@ -11,6 +11,7 @@ import pytest
 from clients.browser import ask, login
 from stand_ins import database_console
 from stand_ins.shop_console import NOW, SICK
+from stand_ins.small_console import Tree
 
 from services.console.data import backups
 from services.console.explain import lost_data, reports
@@ -199,3 +200,10 @@ def test_no_command_names_a_session_that_it_cannot_end(shop, changes):
 def test_used_up_connections_show_their_blocker(shop):
     (problem,) = why(shop(said(cause="connections", blocker=BLOCKER)))["problems"]
     assert "session 41" in str(problem["facts"])
+
+
+def test_the_list_reads_no_release_of_an_ordinary_application(shop):
+    console = shop(said(), tree=(tree := Tree()))
+    tree.asked.clear()
+    assert [each["app"] for each in asyncio.run(documents.listed(console, None))] == ["shop/db"]
+    assert [path for path in tree.asked if "cart" in path] == []
