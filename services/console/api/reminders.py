@@ -58,6 +58,7 @@ async def reminders(request: web.Request) -> web.Response:
     """Return the CI tokens near their end or without an owner, and unused data folders. Only for operators."""
     permit(request, "reminders")
     console, now = request.app[CONSOLE], time.time()
+    robots = await Robots(console.store).list()
     tokens = [
         {
             "team": each.team,
@@ -65,10 +66,11 @@ async def reminders(request: web.Request) -> web.Response:
             "expires": int(each.expires),
             "renewal": _renewal(each.team, each.actions, each.scope),
         }
-        for each in await Robots(console.store).list()
+        for each in robots
         if abs(each.expires - now) < ending.TOKEN_SECONDS
     ]
-    orphans = [{"team": each.team, "name": each.name, "by": each.by} for each in await grants.orphans(console.store)]
+    ownerless = await grants.orphans(console.store, robots)
+    orphans = [{"team": each.team, "name": each.name, "by": each.by} for each in ownerless]
     measured = request.app[_MEASURED]
     try:
         async with asyncio.timeout(_WAIT_SECONDS):

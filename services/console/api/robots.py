@@ -40,7 +40,8 @@ async def listed(request: web.Request) -> web.Response:
 async def rows(request: web.Request) -> list[dict[str, Any]]:
     """Return what the API and the dashboard show of each CI token."""
     store = request.app[CONSOLE].store
-    orphans = {each.title for each in await grants.orphans(store)}
+    tokens = await Robots(store).list()
+    orphans = {each.title for each in await grants.orphans(store, tokens)}
     return [
         {
             "name": each.name,
@@ -51,7 +52,7 @@ async def rows(request: web.Request) -> list[dict[str, Any]]:
             "scope": each.scope,
             **({"orphan": True} if each.title in orphans else {}),
         }
-        for each in await Robots(store).list()
+        for each in tokens
     ]
 
 

@@ -25,14 +25,15 @@ class Ended(NamedTuple):
 
 async def tokens_beyond(documents: Documents, person: Person) -> list[Robot]:
     """Return the valid CI tokens of a person that these rights do not cover."""
-    return [each for each in await _valid(documents) if each.by == person.name and not belongs(person, each.team)]
+    tokens = _valid(await Robots(documents).list())
+    return [each for each in tokens if each.by == person.name and not belongs(person, each.team)]
 
 
-async def orphans(documents: Documents) -> list[Robot]:
-    """Return the valid CI tokens whose owner has left their team. 0.6.0 kept those, and CI may depend on them."""
+async def orphans(documents: Documents, tokens: list[Robot]) -> list[Robot]:
+    """Return the valid ones of these CI tokens whose owner has left their team. 0.6.0 kept those for CI to use."""
     people = {each.name: each.person for each in await Accounts(documents).list()}
     people[OPERATOR] = Person(OPERATOR, operator=True)
-    return [each for each in await _valid(documents) if not belongs(people.get(each.by, Person("")), each.team)]
+    return [each for each in _valid(tokens) if not belongs(people.get(each.by, Person("")), each.team)]
 
 
 async def end(documents: Documents, before: Person, after: Person, heir: str = "", *, older: bool = False) -> Ended:
@@ -58,5 +59,5 @@ async def end(documents: Documents, before: Person, after: Person, heir: str = "
     return Ended([] if heir else tokens, tokens if heir else [], links)
 
 
-async def _valid(documents: Documents) -> list[Robot]:
-    return [each for each in await Robots(documents).list() if each.expires > time.time()]
+def _valid(tokens: list[Robot]) -> list[Robot]:
+    return [each for each in tokens if each.expires > time.time()]

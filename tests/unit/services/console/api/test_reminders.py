@@ -6,7 +6,7 @@ import base64
 import pytest
 from aiohttp.test_utils import TestClient, TestServer
 from labs import data_console
-from stand_ins.small_console import serving, small_console, token_of
+from stand_ins.small_console import Tree, serving, small_console, token_of
 
 from services.console.api import reminders
 from services.console.server import application
@@ -115,3 +115,13 @@ def test_slow_hosts_do_not_delay_the_answer(platform, monkeypatch):
     monkeypatch.setattr(reminders.listing, "folders", lambda *_: asyncio.Event().wait())
     found = ask(platform.console, basic("operator:right"))[1]
     assert found == {"tokens": [], "orphans": [], "set_aside": None, "problem": "the hosts are still measuring"}
+
+
+@pytest.mark.parametrize("path", [reminders.PATH, "/v1/tokens"])
+def test_a_list_reads_each_token_once(path):
+    console = small_console(tree := Tree())
+    asyncio.run(Robots(console.store).create(Owner("shop", "ci"), days=365, by="dev1"))
+    token = asyncio.run(token_of(console, operator=True))
+    tree.asked.clear()
+    assert ask(console, f"Bearer {token}", path)[0] == 200
+    assert tree.asked[f"/utopia/{Owner('shop', 'ci').path}"] == 1
