@@ -86,9 +86,10 @@ def running(pem: Path, ca: Path) -> Iterator[Agent]:
 
 
 @contextmanager
-def serving(server: socketserver.BaseServer) -> Iterator[None]:
+def serving(server: socketserver.TCPServer) -> Iterator[None]:
     """Serve in a thread, inside the context."""
     with server:
+        server.socket.listen(socket.SOMAXCONN)  # as Docker does; a Unix socket would refuse the sixth caller
         threading.Thread(target=server.serve_forever, args=(0.005,), daemon=True).start()
         try:
             yield
