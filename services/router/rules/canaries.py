@@ -70,7 +70,7 @@ def for_testers(canary: Canary, claims: Iterable[Claim], settings: Settings, pro
         problems.append(Problem(canary.app.id, "labels", f"{labels.CANARY_HOST}: not up to {_MOST_HOSTS} host names"))
         return []
     internal = {".".join(reversed(canary.parent.id[1:].split("/")))} - set(settings.public_names)
-    sites = [claim for claim in claims if claim.app is canary.parent and claim.kind in ("hosts", "paths")]
+    sites = [claim for claim in claims if claim.app.id == canary.parent.id and claim.kind in ("hosts", "paths")]
     by_path: dict[str, Claim] = {}
     for claim in sorted(sites, key=lambda one: one.index):
         if claim.open and not claim.shape.redirect and claim.key not in internal:

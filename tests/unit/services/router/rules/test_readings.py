@@ -9,6 +9,7 @@ from unit.services.router.rules.given import HOST, SETTINGS, app, servers
 from services.router.rules import labels, routes
 from services.router.rules.claims import Readings
 from services.router.rules.codec import Rule
+from utopia_lib.model.definition.labels import CANARY, CANARY_HOST
 
 APPS = {each.id: each for each in (app("/a"), app("/b", HOST), app("/wrong", {"HAPROXY_0_PORT": "x"}))}
 RULES = {"/a": Rule("/a", {"Acl": "hdr_beg(host) a."})}
@@ -44,3 +45,11 @@ def test_a_deployment_reads_only_its_own_application(readings):
 def test_each_change_is_seen(readings, change):
     assert routes.make(**GIVEN | change, readings=readings) == routes.make(**GIVEN | change) != routes.make(**GIVEN)
     assert routes.make(**GIVEN, readings=readings) == routes.make(**GIVEN)
+
+
+def test_testers_keep_their_host_name_when_an_equal_parent_is_parsed_again():
+    """Each health check changes a time in the parent's document, which the router does not use."""
+    canary, readings = app("/shop/cart.canary", {CANARY: "10", CANARY_HOST: "test.x"}), Readings()
+    for _ in range(2):
+        apps = {each.id: each for each in (app("/shop/cart", HOST), canary)}
+        assert "test.x" in routes.make(**GIVEN | {"apps": apps}, readings=readings).wanted.maps.hosts
