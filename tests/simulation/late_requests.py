@@ -5,7 +5,7 @@ from functools import partial
 
 from simulation.scenarios import scenario, succeeds, until
 from simulation.workload import FILES
-from simulation.world import CART, WORKER
+from simulation.world import CART, OTHER_CART, WORKER
 
 
 @scenario
@@ -57,3 +57,21 @@ async def kill_overtakes_its_launch(world):
         await world.faults.heal()
         await asyncio.sleep(3)
     assert "runs and is not known" not in world.story.text(details=True)
+
+
+@scenario
+async def two_teams_get_one_host_name(world):
+    """The router checks the second rule before it has stored the first. So it accepts both, and one loses later."""
+    due = world.loop.now + 2
+    for skip in range(2):
+        world.faults.at("> edge POST /api/services", lambda sent: world.faults.delay(sent, due - world.loop.now), skip)
+    users = {CART: world.ana, OTHER_CART: world.eve}
+    before = {app: world.stored.rule(app) for app in users}
+    both = (user.deploy(app, "good-2", routes=["sale.example.com"]) for app, user in users.items())
+    won, lost = sorted(await asyncio.wait_for(asyncio.gather(*both), 120), key=lambda each: each.end["status"])
+    assert (won.end["status"], lost.end["status"]) == (0, 21)
+    assert f"sale.example.com belongs to /{won.app}" in lost.end["error"]["cause"]
+    await asyncio.sleep(2)
+    assert {each.app for each in world.edge.reached("sale.example.com")} == {won.app}
+    assert world.stored.rule(lost.app) == before[lost.app]
+    assert {each.release for each in world.edge.reached(before[lost.app][0])} == {1}

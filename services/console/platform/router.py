@@ -16,6 +16,11 @@ _HOSTS = "hdr(host) -i "
 class RouteError(Exception):
     """The router rejects a rule. The text has the reason."""
 
+    @property
+    def host(self) -> str:
+        """Return the first word. If another application has a host name of the rule, this is that name."""
+        return str(self).partition(" ")[0].removesuffix(":")
+
 
 async def routes(router: Service) -> dict[str, list[str]]:
     """Return Marathon's ids and the host names that lead to them. Raise AwayError.

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from services.console.records import canaries, documents, newer_secrets, progress, steps
 from services.console.releases import ends
-from services.console.rollout import effects
-from services.console.rollout.decide import ending, parts, patience, removal, stalled
+from services.console.rollout.decide import ending, parts, patience, removal, routing, stalled
 from services.console.rollout.decide.turn import Turn
 
 
@@ -43,14 +42,8 @@ def follow(turn: Turn) -> None:
     elif turn.job.kind.removes and turn.main.app is None:  # the stop came too late
         removal.watch(turn)
     elif is_retired:
-        restore_routes(turn)
+        routing.restore(turn)
         _end(turn)
-
-
-def restore_routes(turn: Turn) -> None:
-    """Restore the host names from before. A removal changes them only at its end."""
-    if turn.job.makes_release and turn.job.routes is not None:
-        turn.do(effects.Route(turn.job.routes_before))
 
 
 def _end(turn: Turn) -> None:

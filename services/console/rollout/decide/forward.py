@@ -13,7 +13,7 @@ from services.console.records.failures import LISTEN
 from services.console.records.progress import Failed
 from services.console.releases import ends
 from services.console.rollout import effects, questions
-from services.console.rollout.decide import alone, back, canary, ending, parts, removal, stalled
+from services.console.rollout.decide import alone, canary, ending, parts, removal, routing, stalled
 from services.console.rollout.decide.turn import Turn
 
 PROBES = 3  # of 10 s each through the edges, before a healthy release counts as unreachable
@@ -69,17 +69,18 @@ def send(turn: Turn) -> None:
     elif not (job.canary and canary.follows_scaling(turn)):
         try:
             if job.makes_release and job.routes is not None:  # both: the old instances serve until the new ones do
-                turn.do(effects.Route([*job.routes_before, *job.routes]))
+                routing.lead(turn, job.routes, job.routes_before)
             if parts.send(turn, turn.main):
                 turn.go(steps.WATCHING)
         except RejectedError as error:
             _rejected(turn, error)
         except RouteError as error:
-            ending.refuse(turn, "the router rejects the routes of this release", str(error))
+            routing.restore(turn)  # it may have accepted them in an earlier turn
+            ending.refuse(turn, "the router rejects the routes of this release", str(error), routing.advice(turn))
 
 
 def _rejected(turn: Turn, error: RejectedError) -> None:
-    back.restore_routes(turn)
+    routing.restore(turn)
     if error.deployments:
         what = "a deployment that was started outside `utopia` is in progress"
         ending.refuse(turn, what, f"Marathon's deployment {error.deployments[0]}", status=Exit.IN_PROGRESS)
@@ -112,10 +113,10 @@ def watch(turn: Turn) -> None:
 def _complete(turn: Turn, app: App) -> None:
     """End a change that is complete in the scheduler. The canary goes first: it could answer the probe of the edges."""
     job, settings = turn.job, parts.settings(turn, app)
-    if not (parts.retire_canary(turn) and (turn.journal.final or _is_reached(turn, app)) and parts.drop(turn)):
+    # The routes come before the removal of workers, because a rollback is possible only until then.
+    is_sound = parts.retire_canary(turn) and (turn.journal.final or (_is_reached(turn, app) and _is_routed(turn)))
+    if not (is_sound and parts.drop(turn) and _is_routed(turn)):
         return
-    if job.routes is not None:
-        turn.do(effects.Route(job.routes))
     if job.kind.reads_file:
         turn.say(*turn.get(questions.Certificates()))
     requests = turn.get(questions.Traffic()) if turn.main.had_instances and not job.process else ""
@@ -126,6 +127,23 @@ def _complete(turn: Turn, app: App) -> None:
     if job.watch and (announcement := turn.get(effects.BeginWatch(app, is_suspect=_is_suspect(turn, visit)))):
         end["watch"] = announcement
     ending.end(turn, documents.LIVE, end)
+
+
+def _is_routed(turn: Turn) -> bool:
+    """Leave only the new host names, and return whether the router accepts that. Otherwise, the change has failed."""
+    job = turn.job
+    try:
+        if job.routes is not None:
+            turn.do(effects.Route(job.routes))
+    except RouteError as error:
+        failed = Failed("the router rejects a route", str(error), routing.advice(turn))
+        if turn.journal.final:
+            end = ends.not_rolled_back(job, failed.cause, "", f"{failed.text}, and former processes are removed")
+            ending.end(turn, documents.FAILED, end | {"error": end["error"] | {"next": [failed.advice]}})
+        else:
+            _fail(turn, failed, is_complete=True)
+        return False
+    return True
 
 
 def _is_suspect(turn: Turn, visit: documents.Json | None) -> bool:

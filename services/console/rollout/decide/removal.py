@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from services.console.errors import Exit
+from services.console.platform.router import RouteError
 from services.console.records import documents
 from services.console.releases import ends
 from services.console.rollout import effects, questions
@@ -22,5 +24,18 @@ def watch(turn: Turn) -> None:
             turn.do(*(effects.StopRun(each.id) for each in turn.get(questions.ActiveRuns())))
         # Once the application is gone, the scheduler no longer knows its times.
         if parts.drop(turn, max(turn.get(questions.StopSeconds()), job.patience)):
-            turn.do(effects.Route([]), effects.RecordRemoval())
-            ending.end(turn, documents.LIVE, ends.live(job, turn.now - job.at))
+            _end(turn)
+
+
+def _end(turn: Turn) -> None:
+    job = turn.job
+    result, end = documents.LIVE, ends.live(job, turn.now - job.at)
+    try:
+        turn.do(effects.Route([]))
+    except RouteError as error:
+        what = f"{job.app} was removed, but the router keeps its host names"
+        step = f"ask an operator to send `DELETE /api/services{job.app_id}` to the router"
+        result = documents.FAILED
+        end = ends.document(Exit.NOT_ROLLED_BACK, "", error={"what": what, "cause": str(error), "next": [step]})
+    turn.do(effects.RecordRemoval())
+    ending.end(turn, result, end)
