@@ -40,6 +40,16 @@ async def set_outlives_its_client_and_each_leader(world):
 
 
 @scenario
+async def set_removes_callers_first_and_others_at_once(world):
+    apps = (CART, API, other := "shop/other")
+    entries = deployment(other, "good"), deployment(API, "good"), deployment(CART, "good-2", uses=["api"])
+    await _ends(world, await _send(world, *entries), 0, *["deployed"] * 3)
+    await _ends(world, await _send(world, *((app, {"do": "remove"}) for app in apps)), 0, *["removed"] * 3)
+    caller, used, independent = (world.ledger.of(app)[-1] for app in apps)
+    assert independent.began < caller.ended <= used.began
+
+
+@scenario
 async def set_ends_at_a_verdict_a_stop_or_a_canary(world):
     later = deployment(API, "good", uses=["cart"])
     sent = await _send(world, deployment(CART, "late-2", update={"watch": "30s"}), later, verdict=True)

@@ -19,9 +19,11 @@ _MOST_AWAITED = 25  # a member that waits for more runs alone, which keeps the s
 async def ordered(console: Console, members: Sequence[Member], plans: Mapping[str, Plan], left: Left) -> list[Member]:
     """Return the members with `after`. `left`: the capacity after the whole set. Raise AwayError."""
     apps = [plan.draft.spec.application for plan in plans.values() if plan.draft.spec]
-    if not 1 < len(apps) == len(plans):  # removals run one by one
+    if is_removal := not apps:
+        apps = [plan.facts.spec.application for plan in plans.values() if plan.facts.spec]
+    if not 1 < len(apps) == len(plans):  # a deployment may need the room or the routes that a removal frees
         return list(members)
-    awaited, alone = _awaited(apps), await _without_room(console, plans, left)
+    awaited, alone = _awaited(apps), set() if is_removal else await _without_room(console, plans, left)
     found: list[Member] = []
     last: dict[str, int] = {}  # application -> the place of its latest member: its databases come first
     for place, member in enumerate(members):

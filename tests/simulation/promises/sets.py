@@ -19,6 +19,7 @@ GOOD = ("deployed", "removed", "unchanged")
 class Check:
     def __init__(self, world):
         self._world, self._expect, self._sets = world, world.story.expect, {}
+        self._used = {}  # set -> application -> what its live release used when the set was accepted
         world.stored.tree.observers.append(self._written)
         world.ledger.on_begin.append(self._began)
 
@@ -62,11 +63,23 @@ class Check:
 
     def _written(self, event, path):
         if event != "CHILD" and path.startswith(f"{SETS}/open/") and (found := self._world.stored.document(path)):
+            if found["id"] not in self._sets:
+                commands = (each for each in self._world.commands if each.set == found["id"])
+                self._used[found["id"]] = {each.app: self._uses(each) for each in commands}
             self._sets[found["id"]] = found
             results = {each["app"]: each["result"] for each in found["members"]}
             self._world.story.note(
                 "set", f"{found['id']} {json.dumps(results)} {found['waiting']} {found['end'] or ''}"
             )
+
+    def _uses(self, command):
+        """Return no names if a change has overlapped the request: the console may have seen either release."""
+        world, app = self._world, command.app
+        if any(each.ended is None or each.ended >= command.at for each in world.ledger.of(app)):
+            return []
+        live = world.stored.definitions(app).get(app)
+        record = world.stored.release(app, live.release) if live else None
+        return record["spec"]["application"].get("uses", []) if record else []
 
     def _began(self, change):
         changes = self._world.ledger.changes
@@ -85,6 +98,8 @@ class Check:
         member, other = found["members"][index], found["members"][earlier]
         app = member["user"] or member["app"]
         command = next(each for each in self._world.commands if each.set == found["id"] and each.app == app)
+        if command.do == "remove":  # callers go first
+            return app.partition("/")[2] in self._used[found["id"]][other["app"]]
         file = json.loads(command.body.get("file", "{}"))
         names = [
             *file.get("uses", ()),
