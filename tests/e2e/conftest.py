@@ -116,7 +116,7 @@ def load(local: Cluster, request: pytest.FixtureRequest) -> Iterator[Load]:
 def restored(local: Cluster) -> Iterator[Cluster]:
     """Return the cluster. After the test, wait until it has recovered by itself."""
     yield local
-    wait_for("the cluster recovered by itself", healthy, within=180)
+    wait_for("the cluster recovered by itself", healthy, within=600)  # after a power cut, it takes minutes
 
 
 @pytest.fixture
