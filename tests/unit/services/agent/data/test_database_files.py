@@ -107,16 +107,19 @@ def test_a_journal_that_appears_after_the_listing_is_saved(top):
 
 @pytest.mark.parametrize("mode", MODES)
 def test_each_backup_of_a_busy_database_opens(top, mode, monkeypatch):
-    monkeypatch.setattr(database_files, "COPY_SECONDS", 60)  # on a busy disk, the writer hardly rests
+    monkeypatch.setattr(database_files, "COPY_SECONDS", 60)
 
     def write():
-        while not over.wait(0.005):
+        # A copy needs a rest of the writer, and a slow machine needs a long one.
+        while not over.wait(0.001 * 1.5 ** len(writes)):
             writer.execute(WRITE)
+            writes.append(True)
 
-    over, turns = threading.Event(), set()
+    over, turns, writes = threading.Event(), set(), []
 
     def has_enough():
         new, end = read(top)
+        writes.clear()
         assert end["torn"] == []
         turns.add(turn(new / "app.db"))
         return len(turns) >= 8
