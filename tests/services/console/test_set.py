@@ -66,8 +66,17 @@ def test_independent_members_finish_after_a_failure_and_all_are_reported(lab, ut
     write("e")
     write("f")
     write("g", uses="[set-f]")
-    broken = failing("TASK_FAILED", MISSING_IMAGE)
-    lab.mesos.behaviour = lambda mesos, task: (HEALTHY if "set-e" in task.id else broken)(mesos, task)
+    broken, launched, held = failing("TASK_FAILED", MISSING_IMAGE), set(), []
+
+    def behave(mesos, task):
+        """Nothing starts after a failure, so none comes before all three have started."""
+        launched.add(task.id.partition(".")[0])
+        held.append(task)
+        while held and launched >= {f"shop_set-{name}" for name in "def"}:
+            each = held.pop(0)
+            (HEALTHY if "set-e" in each.id else broken)(mesos, each)
+
+    lab.mesos.behaviour = behave
     shown = utopia("deploy --all --json", 21)
     assert results(shown) == [
         ("d", "failed", None),
