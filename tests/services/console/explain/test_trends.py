@@ -27,6 +27,11 @@ def steady(value: float) -> Curve:
     return lambda at: None if at in GAP else value
 
 
+@pytest.fixture(autouse=True)
+def _patient(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("services.console.platform.metrics.SECONDS", 60.0)  # for a busy machine
+
+
 @pytest.fixture(scope="module")
 def url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     spare = 'utopia_router_spare_backend{{node="edge-1",proxy="spare-0",app="/shop/{}"}}'

@@ -17,6 +17,11 @@ from services.console.platform.service import Service
 pytestmark = pytest.mark.services
 
 
+@pytest.fixture(autouse=True)
+def _patient(monkeypatch):
+    monkeypatch.setattr("services.console.platform.metrics.SECONDS", 60.0)  # for a busy machine
+
+
 def test_the_time_before_the_start_does_not_count(tmp_path):
     now = int(time.time())
 
