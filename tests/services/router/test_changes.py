@@ -38,6 +38,7 @@ def test_no_client_sees_an_error_during_slot_changes_and_reloads(make_edge, mara
                 marathon.put(app(f"/tcp-{number}", [members[0]], labels=labels))
             until(lambda number=number: min(read.requests, written.requests) > 5 * number, "no load")
             time.sleep(0.1)  # the pace of the changes
+        until(lambda: listens(opened[-1]), "the last port does not open")  # an edge that has not heard of it is settled
         health = edge.settled()
     assert read.failures + written.failures == []
     assert health["reloads"] >= len(opened)
