@@ -183,7 +183,8 @@ def test_a_page_and_its_scripts_come_from_one_side_of_a_canary(edge, tasks):
     for side in (found.old, found.new):
         assert sum(each.requests for each in side.groups) == sum(each.timed for each in side.groups) == side.requests
         mean = 10 ** (sum(each.logs for each in side.groups) / side.requests / 100) / 1000
-        assert 0.5 < mean / side.quantile(0.5) < 3
+        bucket = sum(side.times.elements()) / side.requests  # not the median: a busy machine moves it far from the mean
+        assert mean == pytest.approx(canary_counts.milliseconds(bucket), rel=0.2)
     publish(canary | {"instances": 0}, edge)
     until(lambda: {each.served_by(edge) for each in others} == {"old"}, "the canary keeps its visitors")
     assert {each.served_by(edge) for each in browsers + others} == {"old"}
@@ -272,7 +273,7 @@ def test_compression(edge, site):
 def test_streams_pass_compression(edge, site, kind, held):
     """HAProxy 2.6 keeps the last bits of a compressed part until the next one."""
     publish(document([task("a", site)], edge={"compress": True})[1], edge)
-    connection = http.client.HTTPConnection(HOST, edge.http, timeout=5)
+    connection = http.client.HTTPConnection(HOST, edge.http, timeout=30)  # less than the edge waits for more
     connection.request("GET", f"/{kind}?stream", headers={"Host": SITE, "Accept-Encoding": "gzip"})
     response, received = connection.getresponse(), b""
     unpack = zlib.decompressobj(31).decompress if response.getheader("Content-Encoding") else bytes
