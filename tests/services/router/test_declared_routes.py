@@ -291,7 +291,10 @@ def test_a_server_without_http2_is_reported(edge, deploy):
     with HTTPServer((HOST, 0), BaseHTTPRequestHandler) as server:
         Thread(target=server.serve_forever, daemon=True).start()
         deploy("shop/old", server.server_port, routes=["old.example"], edge={"http2": True})
-        found = until(lambda: edge.ask("/api/unreached").json(), "it counts as reached")
+
+        def reasons():  # a check that the server answers late has another one
+            return [each["reason"] for each in edge.ask("/api/unreached").json().get("/shop/old", ())]
+
+        until(lambda: reasons() == ["it does not speak http/2 without tls"], reasons)
         server.shutdown()
-    assert found["/shop/old"][0]["reason"] == "it does not speak http/2 without tls"
     assert edge.get("old.example").status == 503

@@ -93,12 +93,13 @@ def make_site(make_edge, marathon, tmp_path):
     """Return a function that starts an edge with one fixed route. The edge has never reached Marathon."""
     marathon.stop()
 
-    def make(servers: dict[str, str], ca: str, **more: Any) -> tuple[Any, int]:
+    def make(servers: dict[str, str], ca: str, check: int = 1000, **more: Any) -> tuple[Any, int]:
         folder, port = tmp_path / "certificates", free_port()
         folder.mkdir()
         (folder / "edge.pem").write_bytes(certificate(SITE))
         route = {"hosts": [SITE], "servers": servers, "ca": ca, "url": f"https://{SITE}:{port}", "health": "/health"}
-        edge = make_edge(certificates_dir=str(folder), https_port=port, fixed_routes={"console": route | more}).start()
+        tls = {"certificates_dir": str(folder), "https_port": port}
+        edge = make_edge(**tls, fixed_routes={"console": route | more}, check_milliseconds=check).start()
         until(lambda: listens(port), "no TLS")
         return edge, port
 
@@ -142,7 +143,7 @@ def test_one_server_at_a_time_gets_all_requests(make_site, tmp_path):
             stack.callback(server.shutdown)
         ca.write_text("".join((tmp_path / name).read_text() for name in servers))
         addresses = {name: f"{HOST}:{server.server_port}" for name, server in servers.items()}
-        _, port = make_site(addresses, str(ca), one_at_a_time=True)
+        _, port = make_site(addresses, str(ca), check=3000, one_at_a_time=True)  # also the limit of its handshake
 
         def answerer() -> str:
             with closing(connect(port)) as connection:
