@@ -71,6 +71,7 @@ def test_the_registry_in_memory(installed: Any, make_process: Any) -> None:
     master = make_process(installed.master, "in-memory", registry="in_memory")
     master.start()
     master.wait_until_healthy()
+    eventually(lambda: master.ask("/state").status == 200, 60, master.tail)  # before its election, 503 without JSON
     leader = eventually(lambda: master.ask("/state").json().get("leader"), 60, f"no leader:\n{master.tail()}")
     assert leader == f"master@{master.address}"
     assert master.ask("/metrics/snapshot").json()["master/elected"] == 1.0
