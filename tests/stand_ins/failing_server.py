@@ -16,6 +16,8 @@ from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import compress, product
 
+from harness.waiting import eventually
+
 from bootstrap.base import engine
 
 HOST, SECONDS = "127.0.0.1", 60
@@ -89,7 +91,7 @@ class Site:
         path = f"/nothing/{end}/{uuid.uuid4()}"
         words = ["--head"] if method == "HEAD" else ["-X", method]
         done = self._curl(version, end, *words, paths=["/all/close/first"] * kept + [path])
-        return int(done.stdout.split()[-1]), self.received[path]
+        return int(done.stdout.split()[-1]), self._count(path)
 
     def taken_for_whole(self, version: str, *words: str) -> list[tuple[str, str]]:
         """Request a whole answer and each broken one. Return those with which curl exits with 0."""
@@ -101,8 +103,12 @@ class Site:
     def _is_whole(self, version: str, sent: str, end: str, *words: str) -> bool:
         path = f"/{sent}/{end}/{uuid.uuid4()}"
         done = self._curl(version, end, "--fail", *words, paths=[path])
-        assert self.received[path] == 1, done
+        assert self._count(path) == 1, done
         return done.returncode == 0
+
+    def _count(self, path: str) -> int:
+        """The edge may give up before a busy instance has read the request."""
+        return eventually(lambda: self.received[path], SECONDS, f"no instance got {path}")
 
     def after_idle_times(self, method: str) -> list[tuple[int, int]]:
         """Send requests on one connection, and never again. Return each status, and how often it was served."""

@@ -86,6 +86,7 @@ def confirms(connection, target=None):
     try:
         if target:
             connection.connect(target)
+            connection.settimeout(5)  # the kernel has let it in, but a program answers
         connection.send(b"write")
         return connection.recv(100) == b"confirmed"
     except TimeoutError:

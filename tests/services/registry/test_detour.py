@@ -9,7 +9,6 @@ import socket
 import ssl
 import subprocess
 import threading
-import time
 from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from types import SimpleNamespace
@@ -50,10 +49,10 @@ def nft(*words):
     return subprocess.run(["nft", *words], check=True, capture_output=True, text=True).stdout
 
 
-def connect(address):
+def connect(address, seconds=5):
     """Return the error number of a connection like Docker's."""
     with socket.socket() as connection:
-        connection.settimeout(5)
+        connection.settimeout(seconds)
         return connection.connect_ex((address, PORT))
 
 
@@ -89,9 +88,8 @@ def test_a_dead_host_fails_at_once_until_it_returns(apart, monkeypatch):
             assert (nft("list", "tables"), connect(FIRST)) == ("", 0)
             nft(VANISH)
             yield
-            began = time.monotonic()
-            assert (connect(FIRST), connect(SECOND)) == (errno.EHOSTUNREACH, 0)
-            assert time.monotonic() - began < 1  # before the first packet is repeated
+            assert connect(FIRST, 0.9) == errno.EHOSTUNREACH  # before the first packet is repeated
+            assert connect(SECOND) == 0
             nft("delete table ip dead")
             yield
             assert (nft("list", "tables"), connect(FIRST)) == ("", 0)
