@@ -4,12 +4,19 @@ from __future__ import annotations
 
 import asyncio
 import time
+from types import SimpleNamespace
+from unittest.mock import patch
 
 import pytest
 
 from services.router.marathon.client import MarathonError
 from services.router.marathon.watcher import Watcher
 from utopia_lib.service.sse import Event
+
+
+def now():
+    """Return the time of the loop. It stands still while a busy machine delays this process."""
+    return asyncio.get_running_loop().time()
 
 
 class Client:
@@ -33,7 +40,7 @@ class Client:
 
     def _note(self, what):
         self.calls.append(what)
-        self.times.append(time.monotonic())
+        self.times.append(now())
         if self.away:
             raise MarathonError("away")
 
@@ -59,7 +66,8 @@ def run(scenario, **more):
             task.cancel()
             await asyncio.gather(task, return_exceptions=True)
 
-    asyncio.run(play())
+    with patch("services.router.marathon.watcher.time", SimpleNamespace(monotonic=now, time=time.time)):
+        asyncio.run(play())
 
 
 async def until(condition):
@@ -113,7 +121,7 @@ def test_many_events_are_few_readings_and_the_first_is_at_once():
         await until(lambda: watcher.fresh and watcher.streaming)
         await asyncio.sleep(0.2)
         client.times.clear()
-        started = time.monotonic()
+        started = now()
         client.stream.put_nowait(Event("status_update_event", '{"appId": "/a"}'))
         for _ in range(20):  # turns of the loop, in which no timer runs out
             await asyncio.sleep(0)
@@ -122,7 +130,7 @@ def test_many_events_are_few_readings_and_the_first_is_at_once():
             client.stream.put_nowait(Event("status_update_event", '{"appId": "/a"}'))
             await asyncio.sleep(0.004)
         await asyncio.sleep(0.1)
-        assert 2 <= len(client.times) <= 2 + (time.monotonic() - started) / 0.05
+        assert 2 <= len(client.times) <= 2 + (now() - started) / 0.05
         assert all(later - earlier > 0.04 for earlier, later in zip(client.times, client.times[1:], strict=False))
 
     run(scenario)

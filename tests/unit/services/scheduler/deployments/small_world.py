@@ -260,6 +260,7 @@ class World:
 
 def settle_fast(monkeypatch: Any) -> None:
     monkeypatch.setattr(executor, "SETTLE", 0.001)
+    monkeypatch.setattr(executor, "SHARE", 0)  # it would multiply each delay by a busy machine
     monkeypatch.setattr(executor, "LOOK_AGAIN", 0.2)
 
 

@@ -9,6 +9,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from unit.services.scheduler.instances.recording import MemoryStore, PublishedEvents, make_app, make_instance
 
+from services.scheduler import clock
 from services.scheduler.definitions.app import App, UnreachableStrategy
 from services.scheduler.instances.instance import Condition, Instance
 from services.scheduler.instances.registry import Registry
@@ -54,9 +55,15 @@ CASES = {  # condition, seconds in it, strategy, condition after (None: forgotte
 
 @pytest.mark.parametrize(("condition", "seconds", "strategy", "after"), CASES.values(), ids=CASES)
 def test_unreachable(
-    condition: Condition, seconds: float, strategy: UnreachableStrategy | None, after: Condition | None
+    condition: Condition,
+    seconds: float,
+    strategy: UnreachableStrategy | None,
+    after: Condition | None,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    one = make_instance(condition=condition, since=ago(seconds))
+    now = datetime.now(UTC)
+    one = make_instance(condition=condition, since=times.text(now - timedelta(seconds=seconds)))
+    monkeypatch.setattr(clock, "since", lambda moment: (now - clock.parse(moment)).total_seconds())
     parts = Parts(one, app=make_app(unreachable_strategy=strategy))
     asyncio.run(parts.work())
     left = parts.registry.get(one.id)

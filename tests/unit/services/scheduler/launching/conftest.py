@@ -6,6 +6,7 @@ import asyncio
 import contextlib
 import copy
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
+from functools import partial
 from typing import Any
 
 import pytest
@@ -16,6 +17,8 @@ from services.scheduler.definitions.app import App
 from services.scheduler.events import Event, EventBus
 from services.scheduler.instances.instance import Condition, Instance
 from services.scheduler.launching.engine import Engine
+from services.scheduler.launching.killer import Killer
+from services.scheduler.launching.queue import LaunchQueue
 from services.scheduler.settings import Settings
 
 VERSION = "2026-01-01T00:00:00.000Z"
@@ -130,8 +133,11 @@ async def a_world(
 
 
 @pytest.fixture
-def world() -> Callable[..., contextlib.AbstractAsyncContextManager[World]]:
+def world(monkeypatch: pytest.MonkeyPatch) -> Callable[..., contextlib.AbstractAsyncContextManager[World]]:
     """Return a function such as `async with world([SimulatedAgent("a-1")]) as w: async with w.leading(): ...`"""
+    for part in (LaunchQueue, Killer):  # in the time of the loop, a busy machine ends no delay and no drain
+        patient = partial(part, now=lambda: asyncio.get_running_loop().time())
+        monkeypatch.setattr(f"services.scheduler.launching.engine.{part.__name__}", patient)
     return a_world
 
 

@@ -30,7 +30,7 @@ class Parts:
     def __init__(self, **settings: Any) -> None:
         self.mesos, self.store = RecordingMesos(), MemoryStore()
         self.registry = Registry(self.store, PublishedEvents().bus)
-        self.queue = LaunchQueue()
+        self.queue = LaunchQueue(lambda: asyncio.get_running_loop().time())  # a busy machine ends no delay
         self.launcher = Launcher(self.mesos, self.queue, self.registry, **settings)
         self.launcher.subscribed()
 
