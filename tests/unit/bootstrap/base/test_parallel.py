@@ -48,7 +48,7 @@ def test_the_first_error_stops_the_others_and_is_reported_alone(program) -> None
             raise MachinesError("no such package")
 
         steps.start(fail)
-        late = steps.start(lambda: (time.sleep(0.2), process.run(["true"])))
+        late = steps.start(lambda: (running.exception(), process.run(["true"])))
     assert all(isinstance(step.exception(), process.StoppedError) for step in (running, nested, late))
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import itertools
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -150,6 +151,8 @@ def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
         progress_of=lambda _phase: lambda _node, _text: None,
     )
     monkeypatch.setattr(phase_salt, "_MINION_SECONDS", 0.2)
+    monkeypatch.setattr(phase_salt, "_AGAIN_SECONDS", 0)
+    monkeypatch.setattr(phase_salt, "pace", SimpleNamespace(now=itertools.count(0, 0.01).__next__))
     secrets_key.create("small")
     Secrets("small").create(name for names in made.secrets.values() for name in names)
     wanted = salt_wanted.derive(context, phase.nodes, None)

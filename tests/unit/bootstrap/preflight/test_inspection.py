@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 import pytest
+from harness.free_ports import free_port
 from samples.preflight_situations import CLUSTER
 
 from bootstrap.base import paths
@@ -90,7 +91,7 @@ def inspect(hosts, nodes=NAMES, cluster=CLUSTER):
 def test_the_probe_reports_connections_from_another_address(address, answer):
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
-        order = {"address": address, "connect": [["127.0.0.1", port]], "seconds": 1}
+        order = {"address": address, "connect": [["127.0.0.1", port]], "seconds": 60}
         done = run(["python3", "-"], stdin=f"ORDER = {order}\n{gathering.PROBE.read_text()}".encode())
     assert json.loads(done.out)["reached"] == {f"127.0.0.1:{port}": answer}
 
@@ -243,14 +244,26 @@ def test_other_runs_need_no_waiver_for_runc(prepare):
 ENCRYPTED = replace(CLUSTER, nodes=tuple(replace(node, roles=(*node.roles, "wireguard")) for node in CLUSTER.nodes))
 
 
-def test_probes_hear_each_other_on_the_ports_of_the_tunnel():
-    with socket.socket(type=socket.SOCK_DGRAM) as free:
-        free.bind(("127.0.0.1", 0))
-        port = free.getsockname()[1]
+UNTIL_HEARD = """
+import os, socket, time
+def recvfrom(own, size, real=socket.socket.recvfrom):
+    open(ORDER["mark"], "w").close()
+    return real(own, size)
+def monotonic(real=time.monotonic, end=time.monotonic() + 60):
+    if "STARTED" not in globals():
+        return 0
+    return 61 if os.path.exists(ORDER["mark"]) or real() > end else 59.9
+socket.socket.recvfrom, time.monotonic = recvfrom, monotonic
+"""  # the clock of both probes stands just before their end until one has a datagram
+
+
+def test_probes_hear_each_other_on_the_ports_of_the_tunnel(tmp_path):
+    port = free_port()
 
     def probe(address, peers):
-        order = {"address": address, "tunnel": {"ports": [port], "peers": peers}, "seconds": 3}
-        source = gathering.PROBE.read_text().replace("/etc/salt/", "/nonexistent/")
+        order = {"address": address, "tunnel": {"ports": [port], "peers": peers}, "seconds": 60}
+        order["mark"] = str(tmp_path / "heard")
+        source = UNTIL_HEARD + gathering.PROBE.read_text().replace("/etc/salt/", "/nonexistent/")
         return json.loads(run(["python3", "-"], stdin=f"ORDER = {order}\n{source}".encode()).out)["heard"]
 
     with ThreadPoolExecutor() as pool:

@@ -58,11 +58,12 @@ def quick(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(salt_api, "_QUIET_SECONDS", 0.3)
     monkeypatch.setattr(salt_api, "_PATIENT_SECONDS", 0.3)
     monkeypatch.setattr(salt_api, "_LONGEST_PAUSE_SECONDS", 0.3)
+    monkeypatch.setattr(salt_api, "_CHECK_SECONDS", 60.0)
 
 
 @pytest.fixture
 def short_checks(monkeypatch: pytest.MonkeyPatch) -> None:
-    """For minions that never answer. Others get the normal time, because this machine may be busy."""
+    """For minions that never answer. Others get a minute, because this machine may be busy."""
     monkeypatch.setattr(salt_api, "_CHECK_SECONDS", 0.02)
 
 
@@ -99,7 +100,7 @@ def test_pepper_leaves_the_processs_tls_verification_alone(server) -> None:
     assert "pepper" in dir(salt_client)
     assert ssl._create_default_https_context().verify_mode is ssl.CERT_REQUIRED
     with pytest.raises(urllib.error.URLError, match="CERTIFICATE_VERIFY_FAILED"):
-        urllib.request.urlopen(f"{server.url}/login", timeout=5)
+        urllib.request.urlopen(f"{server.url}/login", timeout=60)
 
 
 def test_a_server_with_another_ca_is_refused_before_the_password_is_sent(server) -> None:
@@ -121,7 +122,8 @@ def test_a_certificate_for_another_address_is_refused(server, tmp_path: Path) ->
     other.close()
 
 
-def test_apply_hears_every_node_and_counts_its_changes(server, api: SaltApi) -> None:
+def test_apply_hears_every_node_and_counts_its_changes(server, api: SaltApi, monkeypatch) -> None:
+    monkeypatch.setattr(salt_api, "_QUIET_SECONDS", LONG)
     server.minions = {"control-1": CHANGED, "control-2": FINE}
     heard = []
     returns = api.apply(
@@ -148,6 +150,7 @@ def checks(server) -> int:
 @pytest.mark.usefixtures("short_checks")
 def test_a_silent_minion_is_named_long_before_the_deadline_and_the_others_are_kept(server, api: SaltApi) -> None:
     server.minions = {"control-1": FINE, "control-2": None}
+    server.cached = {"control-1": FINE}  # the stream may need longer than two short checks
     with pytest.raises(MinionsSilentError) as caught:
         api.apply(["control-1", "control-2"], ["base"], timeout=LONG)
     assert checks(server) == 2
@@ -185,6 +188,7 @@ def test_checks_leave_a_slow_node_its_processor(api: SaltApi, monkeypatch, cost:
     assert 0 < len(limits) <= most
 
 
+@pytest.mark.usefixtures("short_checks")
 def test_slow_machines_get_more_time(server):
     server.minions = {"agent-1": None}
     with closing(SaltApi(server.url, Authority("e").ca_path, "bootstrap", "right", CONNECTIONS, slowness=5)) as api:
@@ -195,17 +199,17 @@ def test_slow_machines_get_more_time(server):
 
 
 @pytest.mark.usefixtures("short_checks")
-def test_a_connected_minion_gets_more_time(server, api: SaltApi) -> None:
+def test_a_connected_minion_gets_more_time(server, api: SaltApi, monkeypatch) -> None:
     server.minions, server.connected = {"agent-1": None}, {ADDRESSES["agent-1"]}
+    job = server.job
 
-    def finish() -> None:
-        eventually(lambda: checks(server) == 3, LONG, "the third check")
-        server.report(f"2026{1:016}", "agent-1", FINE)
+    def finish_at_the_third_check(low):
+        if checks(server) == 3:
+            server.cached = {"agent-1": FINE}
+        return job(low)
 
-    with ThreadPoolExecutor() as pool:
-        finished = pool.submit(finish)
-        assert api.apply(["agent-1"], ["base"], timeout=LONG)["agent-1"].ok
-        finished.result()
+    monkeypatch.setattr(server, "job", finish_at_the_third_check)
+    assert api.apply(["agent-1"], ["base"], timeout=LONG)["agent-1"].ok
 
 
 @pytest.mark.usefixtures("short_checks")
@@ -254,7 +258,6 @@ def test_a_minion_still_at_work_is_waited_for(server, api: SaltApi, kind: str) -
     def finish() -> None:
         eventually(lambda: checks(server) > 5, LONG, "more checks than a silent minion gets")
         looked_up = [low for low in server.requests if low["fun"] == "jobs.list_job"]
-        server.working.clear()
         server.report(f"2026{1:016}", "agent-1", FINE)
         assert not looked_up
 

@@ -13,15 +13,15 @@ from bootstrap.health.net import Login
 from bootstrap.smoke import marathon as marathon_module
 from bootstrap.smoke import sample
 from bootstrap.smoke import steps as proof_module
-from bootstrap.smoke.edge import Edge
+from bootstrap.smoke.edge import Edge, SteadyCallers
 from bootstrap.smoke.marathon import Marathon, healthy
 from bootstrap.smoke.steps import Proof
 
 
 @pytest.fixture
 def platform(monkeypatch: pytest.MonkeyPatch) -> Iterator[Platform]:
-    monkeypatch.setattr(proof_module, "DEPLOY_SECONDS", 0.5)
-    monkeypatch.setattr(proof_module, "ROUTE_SECONDS", 0.5)
+    monkeypatch.setattr("bootstrap.smoke.edge._PAUSE_FACTOR", 0)
+    monkeypatch.setattr("bootstrap.smoke.edge._HTTP_SECONDS", 60)
     monkeypatch.setattr(marathon_module, "POLL_SECONDS", 0.02)
     running = Platform()
     yield running
@@ -83,15 +83,23 @@ def test_what_is_not_as_it_should_be_is_done_again(platform: Platform, proof: Pr
 def test_a_lost_request_fails_the_phase_and_the_copy_goes_all_the_same(
     platform: Platform, proof: Proof, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(proof_module, "ROUTE_SECONDS", 5.0)
-    platform.failing = 5
+    await_more = SteadyCallers.await_more
+
+    def lose_requests(*given) -> None:
+        platform.failing = 5  # only now: the wait for the new version could use them all up
+        await_more(*given)
+
+    monkeypatch.setattr(SteadyCallers, "await_more", lose_requests)
     with pytest.raises(VerifyError, match=r"of .* requests failed while a new version was rolled") as caught:
         proof.show(lambda _text: None)
     assert caught.value.lines[0].endswith(" times: status 502")
     assert sample.SCRATCH not in platform.apps
 
 
-def test_instances_that_never_get_healthy_are_reported_with_their_reasons(platform: Platform, proof: Proof) -> None:
+def test_instances_that_never_get_healthy_are_reported_with_their_reasons(
+    platform: Platform, proof: Proof, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(proof_module, "DEPLOY_SECONDS", 0.5)
     platform.unhealthy = True
     with pytest.raises(NotReadyError, match=r"/utopia-smoke had not 2 healthy instances within 0.5 s") as caught:
         proof.show(lambda _text: None)
@@ -109,9 +117,10 @@ def test_a_leader_that_lost_its_session_is_waited_for(platform: Platform, proof:
 
 @pytest.mark.parametrize(("results", "cause"), [([], "the scheduler counts"), ([{"alive": True}], "the router")])
 def test_the_edge_is_blamed_only_if_tasks_have_health_results(
-    platform: Platform, proof: Proof, results: list[object], cause: str
+    platform: Platform, proof: Proof, results: list[object], cause: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     proof.show(lambda _text: None)
+    monkeypatch.setattr(proof_module, "ROUTE_SECONDS", 0.5)
     platform.apps[sample.HELLO]["tasks"] = [{"healthCheckResults": results}]
     platform.rules[sample.HELLO]["acl"] = "hdr(host) -i other.example"
     with pytest.raises(NotReadyError) as caught:

@@ -1,12 +1,14 @@
 """The client against a real server over TLS: what it trusts, and how fast it notices that no console answers."""
 
 import socket
+import ssl
 from contextlib import closing, contextmanager
 from dataclasses import replace
 from unittest.mock import MagicMock, Mock
 
 import pytest
 from harness.free_ports import free_port
+from harness.waiting import eventually
 from stand_ins.scripted_console import ScriptedConsole
 
 from bootstrap.state import certificates
@@ -77,7 +79,27 @@ def test_no_console_is_reported_in_time(prod, patient, socket_limits):
             assert error.value.status == 7
 
 
-def test_a_console_that_stops_answering_is_reported_in_time(console, prod, monkeypatch, socket_limits):
+@pytest.fixture
+def quiet(console, monkeypatch):
+    """For a script of a request and a health check. Each limit starts only when the console has its request."""
+    connect, sendall = client.edges.connect, ssl.SSLSocket.sendall
+
+    def wait(_asked, seconds):
+        assert seconds == client.QUIET_SECONDS
+        eventually(lambda: len(console.script) == 1, 60, "the request does not arrive")
+        return Mock(done=set())
+
+    def send(sock, data):
+        sendall(sock, data)
+        if data.startswith(b"GET /health"):
+            eventually(lambda: not console.script, 60, "the health check does not arrive")
+
+    monkeypatch.setattr(client, "futures", Mock(wait=wait))
+    monkeypatch.setattr(client.edges, "connect", lambda environment, url, _seconds: connect(environment, url, 60))
+    monkeypatch.setattr(ssl.SSLSocket, "sendall", send)
+
+
+def test_a_console_that_stops_answering_is_reported_in_time(console, prod, quiet, monkeypatch, socket_limits):
     monkeypatch.setattr(client, "QUIET_SECONDS", 0.5)
     monkeypatch.setattr(client, "AWAY_SECONDS", 2.5)
     monkeypatch.setattr(client, "ANSWER_SECONDS", 0.5)
@@ -88,15 +110,13 @@ def test_a_console_that_stops_answering_is_reported_in_time(console, prod, monke
     assert client.QUIET_SECONDS + client.ANSWER_SECONDS in socket_limits
 
 
-def test_a_console_that_is_too_busy_for_its_health_check_is_awaited(console, prod, monkeypatch):
-    monkeypatch.setattr(client, "QUIET_SECONDS", 0.2)
+def test_a_console_that_is_too_busy_for_its_health_check_is_awaited(console, prod, quiet, monkeypatch):
     monkeypatch.setattr(client, "AWAY_SECONDS", 0.6)
     console.script = [{"GET /v1/me": {"sleep": 1.0, "name": "dev1"}}, {"GET /health": {"sleep": 60}}]
     assert Console(prod).get("/v1/me")["name"] == "dev1"
 
 
-def test_an_edge_without_a_console_ends_the_wait(console, prod, monkeypatch):
-    monkeypatch.setattr(client, "QUIET_SECONDS", 0.5)
+def test_an_edge_without_a_console_ends_the_wait(console, prod, quiet):
     console.script = [{"GET /v1/me": {"sleep": 60}}, {"GET /health": {"http": 503}}]
     with pytest.raises(AwayError) as error:
         Console(prod).get("/v1/me")
@@ -113,9 +133,8 @@ def test_a_console_that_has_answered_gets_more_time(console, prod, monkeypatch):
     assert known.get("/v1/me")["name"] == "dev1"
 
 
-def test_a_slow_answer_of_a_living_console_is_awaited(console, prod, monkeypatch):
-    monkeypatch.setattr(client, "QUIET_SECONDS", 1.0)
-    console.script = [{"GET /v1/me": {"sleep": 1.5, "name": "dev1"}}, {"GET /health": {}}]
+def test_a_slow_answer_of_a_living_console_is_awaited(console, prod, quiet):
+    console.script = [{"GET /v1/me": {"sleep": 0.5, "name": "dev1"}}, {"GET /health": {}}]
     assert Console(prod).get("/v1/me")["name"] == "dev1"
 
 

@@ -65,9 +65,9 @@ def test_a_slow_machine_loses_no_output(printed, monkeypatch):
     assert (raw.count(b"\n"), len(lines)) == (50000, 50000)
 
 
-def test_background_processes_do_not_delay_the_end(printed, monkeypatch):
+def test_background_processes_do_not_delay_the_end(printed, tmp_path, monkeypatch):
     monkeypatch.setattr(output, "END_SECONDS", 0.2)
-    raw, _ = printed("sleep 60 & echo $!")
+    raw, _ = printed(f"sleep 60 & echo $!; until [ -s {tmp_path}/.log/lines-json.log ]; do sleep 0.01; done")
     assert "zombie" not in Path(f"/proc/{int(raw)}/status").read_text(), "it still runs"
     os.kill(int(raw), signal.SIGKILL)
 
