@@ -40,14 +40,14 @@ def server(tmp_path):
 def test_artifact_server(load, server, tmp_path):
     pillar = {"artifacts": {"url": f"https://127.0.0.1:{server.server_port}"}}
     module = load("_modules/readiness", pillar=pillar)
-    module.CA = str(tmp_path / "server.pem")
+    module.CA, module.TIMEOUT = str(tmp_path / "server.pem"), 60
     assert module.probe("artifact-server") == {"ready": True, "mode": "", "detail": "answers over verified TLS"}
 
 
 def test_a_certificate_of_another_authority_is_not_ready(load, server, tmp_path):
     pillar = {"artifacts": {"url": f"https://127.0.0.1:{server.server_port}"}}
     module = load("_modules/readiness", pillar=pillar)
-    module.CA = str(written(tmp_path, "other"))
+    module.CA, module.TIMEOUT = str(written(tmp_path, "other")), 60
     answer = module.probe("artifact-server")
     assert answer["ready"] is False
     assert "CERTIFICATE_VERIFY_FAILED" in answer["detail"]

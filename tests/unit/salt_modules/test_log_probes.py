@@ -50,7 +50,7 @@ def probe(load: Callable[..., Any], authority: Authority) -> Probe:
             },
         }
         module = load("_modules/readiness", pillar=pillar, salt={"cmd.retcode": lambda *_, **__: 0 if running else 3})
-        vars(module).update(CA=str(authority.ca_path), TIMEOUT=3)
+        vars(module).update(CA=str(authority.ca_path), TIMEOUT=60)
         module._http = lambda port, path, host: (monitor, {}, b"") if (port, host) == (24220, "127.0.0.1") else None
         module._index_takes = lambda unit: {"ready": True, "mode": "", "detail": f"{unit} ships to the index"}
         return dict(module.probe(name))

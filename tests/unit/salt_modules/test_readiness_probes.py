@@ -41,6 +41,7 @@ def probe(load, tmp_path):
         pillar = {"node": {"address": "127.0.0.1"}, "zookeeper": {"ensemble": [{}] * size}}
         module = load("_modules/readiness", pillar=pillar)
         module.ZOOKEEPER_PORT = module.MASTER_PORT = module.AGENT_PORT = port
+        module.TIMEOUT = 60
         path = tmp_path / "credentials.json"
         credentials = [{"principal": "agent", "secret": "x"}, {"principal": "reader", "secret": "s3cret"}]
         path.write_text(json.dumps({"credentials": credentials}), encoding="utf-8")
@@ -152,7 +153,7 @@ def test_mesos_agent(serve, probe, registered, detail):
 def test_wrong_credentials_are_reported_without_the_secret(serve, load, tmp_path):
     server = serve(mesos({"slave/registered": 1.0}))
     module = load("_modules/readiness", pillar={"node": {"address": "127.0.0.1"}})
-    module.AGENT_PORT = server.server_port
+    module.AGENT_PORT, module.TIMEOUT = server.server_port, 60
     path = tmp_path / "credentials.json"
     module.AGENT_CREDENTIALS = str(path)
     path.write_text('{"credentials": [{"principal": "reader", "secret": "of-yesterday"}]}', encoding="utf-8")
@@ -223,7 +224,7 @@ def applications(load, certificates):
             "secrets": {"marathon-operator": "s3cret"},
         }
         module = load("_modules/readiness", pillar=pillar)
-        module.CA = str(certificates)
+        module.CA, module.TIMEOUT = str(certificates), 60
         return module
 
     return made

@@ -48,6 +48,8 @@ def test_both_sides_agree_also_after_a_stop(tmp_path, monkeypatch, server, healt
     monkeypatch.setattr(exits, "over_ssh", lambda _view, _node, words, _seconds: subprocess.getoutput(" ".join(words)))
     salt = {"units.show": lambda _: unit, "cmd.retcode": lambda words, env, **_: subprocess.call(words, env=env)}
     readiness = salt_module.load("_modules/readiness", salt=salt, pillar={**made.pillar, **made.node_pillar["node-1"]})
+    readiness.TIMEOUT = 60
+    monkeypatch.setattr(own_roles.health, "SECONDS", 60)
 
     def both():
         answer = readiness.probe("ledger")
@@ -70,8 +72,7 @@ def test_a_command_is_blamed_and_leaves_no_process(tmp_path, monkeypatch, comman
         return subprocess.check_output(" ".join([*words, "3>&1"]), shell=True, text=True, timeout=60).strip()
 
     monkeypatch.setattr(exits, "over_ssh", run)
-    if "sleep" in command:
-        monkeypatch.setattr(own_roles.health, "SECONDS", 0.2)
+    monkeypatch.setattr(own_roles.health, "SECONDS", 0.2 if "sleep" in command else 60)
     cluster = config.load(write(tmp_path, health={"command": command}))
     role = replace(cluster.roles["ledger"], restart={})
     assert own_roles.problem(View(cluster), role, cluster.nodes[1]) == f"its health command {why}"

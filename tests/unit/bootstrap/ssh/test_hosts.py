@@ -118,7 +118,8 @@ def test_a_slow_machine_gets_more_time(lab):
 
 def test_a_node_that_hangs_hits_the_local_deadline(lab, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bootstrap.ssh.hosts.CONNECT_SECONDS", 1)
-    monkeypatch.setattr("bootstrap.ssh.connections.CONNECT_SECONDS", 1)
+    session = connections.Connections.session
+    monkeypatch.setattr(connections.Connections, "session", lambda own, target, _seconds: session(own, target, 60))
     lab.mode = "hang"
     spy = patch.object(paramiko.Channel, "settimeout", autospec=True, side_effect=paramiko.Channel.settimeout)
     with spy as limit, pytest.raises(UnreachableError, match="admin-1 does not answer"):

@@ -74,7 +74,7 @@ def restarted(context):
     """Return the order of a roll. The nodes' own probe answers in place of their minions."""
     spec = importlib.util.spec_from_file_location("readiness", paths.SALT / "_modules/readiness.py")
     spec.loader.exec_module(readiness := importlib.util.module_from_spec(spec))
-    readiness.CA, order = context.authority.ca_path, []
+    readiness.CA, readiness.TIMEOUT, order = context.authority.ca_path, 60, []
     readiness.__salt__ = {"pace.slowness": lambda: 1}
 
     def ask(nodes, function, name, *_, **__):

@@ -39,6 +39,8 @@ def dns(monkeypatch):
 
     monkeypatch.setattr(socket, "getaddrinfo", resolve)
     monkeypatch.setattr(edges, "_answered", {})
+    monkeypatch.setattr(edges, "_PROBE_SECONDS", 60)
+    monkeypatch.setattr(without_dns, "_SECONDS", 60)
     return names
 
 

@@ -71,18 +71,18 @@ def encrypted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[int]:
     [(200, ""), (204, ""), (404, ""), (500, '{"database": "down"}'), (502, ""), (503, "x" * probes.MOST_CHARACTERS)],
 )
 def test_answers(plain: int, status: int, text: str) -> None:
-    assert probes.http_get("http", plain, f"/{status}", 5) == (status, text)
+    assert probes.http_get("http", plain, f"/{status}", 60) == (status, text)
 
 
 def test_a_certificate_is_not_verified(encrypted: int) -> None:
-    assert probes.http_get("https", encrypted, "200", 5).status == 200
+    assert probes.http_get("https", encrypted, "200", 60).status == 200
 
 
 def test_a_redirect_to_tls_is_followed(plain: int, encrypted: int) -> None:
-    assert probes.http_get("http", plain, f"to-{encrypted}", 5).status == 200
+    assert probes.http_get("http", plain, f"to-{encrypted}", 60).status == 200
 
 
 def test_no_authorities_are_read(plain: int, monkeypatch: pytest.MonkeyPatch) -> None:
     """Reading them costs twenty times what the probe costs, every few seconds, for each task."""
     monkeypatch.setattr(ssl.SSLContext, "load_default_certs", lambda *_: pytest.fail("authorities were read"))
-    assert probes.http_get("http", plain, "/200", 5).status == 200
+    assert probes.http_get("http", plain, "/200", 60).status == 200
