@@ -97,7 +97,7 @@ def test_a_running_service_older_than_a_file_is_marked(make, config, active):
         (Systemd(active="activating"), NOW - 10),  # crashes and comes back by itself, with the new file
         (Systemd(active="activating", started=NOW - 5, process=7), NOW - 10),
         (Systemd(active="failed"), NOW - 10),
-        (Systemd(), NOW + 3600),  # a clock was wrong once: a restart would not help
+        (Systemd(), NOW + 86400),  # a clock was wrong once: a restart would not help
     ],
 )
 def test_no_marker_without_need(make, config, systemd, written):

@@ -8,6 +8,7 @@ import ssl
 import threading
 from collections.abc import Callable, Iterator
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -110,12 +111,21 @@ class Server:
         return next(answer for start, answer in self.answers.items() if path.startswith(start))
 
 
+class Today(datetime.datetime):
+    """Midnight may pass between the collection of the tests and their run."""
+
+    @classmethod
+    def now(cls, tz: Any = None) -> Any:
+        return cls.combine(TODAY, datetime.time(12), tz)
+
+
 @pytest.fixture
 def look(tmp_path: Any, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Callable[..., str]:
     """Run it against a server; what it said."""
     (tmp_path / "config.json").write_text(json.dumps({**SETTINGS, "address": "10.0.0.1", "port": 9200}))
     (tmp_path / "retention-password").write_text("s3cret\n")
     monkeypatch.setattr(retention, "FOLDER", tmp_path)
+    monkeypatch.setattr(retention, "datetime", SimpleNamespace(**vars(datetime) | {"datetime": Today}))
 
     def run(server: Any, *arguments: str) -> str:
         monkeypatch.setattr(retention, "Server", lambda *_: server)
