@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from harness.free_ports import free_port
 
 from bootstrap.base.errors import MachinesError
 from bootstrap.drivers import relay
@@ -38,14 +39,6 @@ def file(tmp_path: Path) -> Iterator[Path]:
     relay.stop(tmp_path / "ports" / "edge-1")
 
 
-def free_ports(count: int) -> list[int]:
-    held = [socket.create_server((HOST, 0)) for _ in range(count)]
-    ports = [one.getsockname()[1] for one in held]
-    for one in held:
-        one.close()
-    return ports
-
-
 def connect(port: int) -> socket.socket:
     return socket.create_connection((HOST, port), SECONDS)
 
@@ -58,7 +51,7 @@ def answer(client: socket.socket, data: bytes) -> bytes:
 
 
 def test_it_relays_until_its_ports_change_or_it_is_stopped(file: Path, server: int) -> None:
-    first, second, dead, closed = free_ports(4)
+    first, second, dead, closed = (free_port() for _ in range(4))
     relay.ensure(file, HOST, {first: server, dead: closed})
     with connect(dead) as client:
         assert client.recv(1) == b"", "the machine is down"
@@ -74,7 +67,7 @@ def test_it_relays_until_its_ports_change_or_it_is_stopped(file: Path, server: i
 
 
 def test_it_ends_with_its_file_and_starts_again_after_a_reboot_of_the_host(file: Path, server: int) -> None:
-    (port,) = free_ports(1)
+    port = free_port()
     relay.ensure(file, HOST, {port: server})
     with file.open("rb") as held:
         file.unlink()  # as the Vagrantfile does
@@ -85,7 +78,7 @@ def test_it_ends_with_its_file_and_starts_again_after_a_reboot_of_the_host(file:
 
 
 def test_a_port_in_use_is_reported_and_nothing_stays(file: Path, server: int) -> None:
-    (port,) = free_ports(1)
+    port = free_port()
     with pytest.raises(MachinesError, match=f"port {server} of loopback") as failure:
         relay.ensure(file, HOST, {port: 80, server: 443})
     assert (failure.value.where, failure.value.cause) == ("edge-1", "Address already in use")
