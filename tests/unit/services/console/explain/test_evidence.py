@@ -28,12 +28,13 @@ def shown(hosts=SPREAD, *, dead="", errors=0, deployed_ago=7000, last="", mesos=
     async def ask():
         router = Answers({"/api/unreached": {"/shop/cart": down}})
         console = replace(await shop_console.console(), marathon=Answers(marathon), router=router, mesos=mesos)
-        await history.change(console.store, "shop/cart", 2, at=time.time() - deployed_ago)
+        now = time.time()
+        await history.change(console.store, "shop/cart", 2, at=now - deployed_ago)
         if last:
-            job = Job(id="job", app="shop/cart", do=last, release=2, by="dev1", at=time.time() - 20)
+            job = Job(id="job", app="shop/cart", do=last, release=2, by="dev1", at=now - 20)
             await stored_changes.end_change(console, job, "live", {})
         for _ in range(errors):
-            console.index.add(time.time() - 10, "", stream="access", **{"json.st": "503"})
+            console.index.add(now - 10, "", stream="access", **{"json.st": "503"})
         (row,) = await reports.applications(console)
         status = screen.one_app("prod", await reports.application(console, "shop/cart"))
         return row, "\n".join(status), await reports.explanation(console, "shop/cart")

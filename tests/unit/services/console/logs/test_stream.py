@@ -7,6 +7,7 @@ import random
 import time
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
+from types import SimpleNamespace
 from typing import Any
 from unittest import mock
 
@@ -203,6 +204,11 @@ def test_many_followers_cost_as_much_as_one(monkeypatch: pytest.MonkeyPatch) -> 
     monkeypatch.setattr(stream, "SECONDS", 0.01)
 
     async def body(lab: Lab) -> None:
+        passed = asyncio.get_running_loop().time  # it stands still while a busy machine delays this process
+        for module in ("logs.stream", "logs.viewer", "platform.shared"):
+            monkeypatch.setattr(
+                f"services.console.{module}.time", SimpleNamespace(monotonic=passed, time=lambda: lab.now + passed())
+            )
         followers = [stream.documents(lab.console, CART, 5, follow=True) for _ in range(20)]
         waiting = asyncio.gather(*(anext(each) for each in followers))
         while len(lab.index.searches) < 22:  # one each for the time before, and two common ones

@@ -41,10 +41,10 @@ class Server:
         writer.close()
 
 
-def play(tmp_path, scenario, **more):
+def play(tmp_path, scenario, timeout=60, **more):
     async def run():
         async with Server(str(tmp_path / "s"), **more) as server:
-            return await scenario(server, runtime.Runtime(server.path, timeout=0.5))
+            return await scenario(server, runtime.Runtime(server.path, timeout=timeout))
 
     return asyncio.run(run())
 
@@ -63,7 +63,7 @@ def test_many_commands_on_one_connection(tmp_path):
 def test_a_connection_that_was_closed_is_opened_again(tmp_path):
     async def scenario(server, client):
         await client.ask("one")
-        async with asyncio.timeout(2):
+        async with asyncio.timeout(60):
             while not client._streams[0].at_eof():
                 await asyncio.sleep(0.01)
         await client.ask("two")
@@ -79,7 +79,7 @@ def test_no_answer_and_no_server_are_errors(tmp_path):
         with pytest.raises(runtime.RuntimeSocketError):
             await client.ask("x")
 
-    play(tmp_path, silent, silent=True)
+    play(tmp_path, silent, timeout=0.5, silent=True)
     with pytest.raises(runtime.RuntimeSocketError, match="No such file"):
         asyncio.run(runtime.Runtime(str(tmp_path / "none")).ask("x"))
 
@@ -89,10 +89,10 @@ def test_answers_after_an_error_are_those_of_the_right_commands(tmp_path):
         server.silent = True
         with pytest.raises(runtime.RuntimeSocketError):
             await client.ask("first")
-        server.silent = False
+        server.silent, client._timeout = False, 60
         assert await client.ask("second") == "2"
 
-    play(tmp_path, scenario, answers={"first": "1", "second": "2"})
+    play(tmp_path, scenario, timeout=0.5, answers={"first": "1", "second": "2"})
 
 
 @pytest.mark.parametrize("text", ["a b", "a;b", "a\nb", "a\\", "<<", "a<<b", "", "a\tb", "ä", "a#b", "a\x00"])

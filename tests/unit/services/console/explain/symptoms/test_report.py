@@ -43,11 +43,12 @@ async def platform(requests=(), log=(), *, deployed_ago=7000, visit=None, worker
         own = {"id": "/shop/cart.mail", "instances": 1, "labels": {"UTOPIA_PROCESS": "mail"}}
         marathon.documents["/v2/apps/shop/cart.mail"] = {"app": {**CART, **own, "tasks": [task("", id=MAIL)], **worker}}
     console = replace(await shop_console.console(), marathon=marathon, index=SimulatedLogIndex())
-    await history.change(console.store, "shop/cart", 2, at=time.time() - deployed_ago, seconds=0, visit=visit)
+    now = time.time()
+    await history.change(console.store, "shop/cart", 2, at=now - deployed_ago, seconds=0, visit=visit)
     for fields in requests:
-        console.index.add(time.time() - 10, "", stream="access", **fields)
+        console.index.add(now - 10, "", stream="access", **fields)
     for text in log:
-        console.index.add(time.time() - 10, text, **({} if worker is None else {"app": own["id"], "task": MAIL}))
+        console.index.add(now - 10, text, **({} if worker is None else {"app": own["id"], "task": MAIL}))
     if worker is not None:
         await history.change(
             console.store,
