@@ -20,6 +20,9 @@ class _Selector(selectors.DefaultSelector):
     waited = 0.0
 
     def select(self, timeout: float | None = None) -> list[tuple[selectors.SelectorKey, int]]:
+        if ready := super().select(0):  # a stall of the machine here is no wait
+            self.waited += _TURN
+            return ready
         began = time.monotonic()
         ready = super().select(timeout)
         passed = time.monotonic() - began
