@@ -6,7 +6,7 @@ PYTEST  = $(BIN)/python -m pytest tests --part=$@
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels ci gate rota test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-three-hosts bench-applications bench-endurance bench-ansible bench-roll bench-database bench-standby bench-proof bench-node bench-nodes bench-first-run bench-set bench-flood bench-log-reading bench-init bench-commands destroy remove-machines clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-backup services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels ci gate rota test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-three-hosts bench-applications bench-endurance bench-ansible bench-roll bench-database bench-standby bench-proof bench-node bench-nodes bench-first-run bench-set bench-flood bench-log-reading bench-init bench-commands destroy remove-machines clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -67,9 +67,9 @@ unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states rele
 simulation: .venv/ready  ## scheduler, consoles and router in virtual time, with seeded commands and faults
 	@$(PYTEST) -q
 
-services: services-agents services-scheduler services-console services-router services-others  ## real programs on loopback
+services: services-agents services-scheduler services-console services-router services-backup services-others  ## real programs on loopback
 
-services-agents services-scheduler services-console services-router services-others: .venv/ready
+services-agents services-scheduler services-console services-router services-backup services-others: .venv/ready
 	@$(PYTEST) -q --durations=25
 
 basic-programs: .venv/ready
@@ -84,7 +84,7 @@ downloads: programs
 guest-disks: .venv/ready  ## what `make guest` boots
 	@$(BIN)/python tests/labs/guest_disk.py
 
-guest: .venv/ready  ## a host with its own kernel and cgroup v2 joins the cluster `local`, and leaves it again
+guest: guest-disks  ## a host with its own kernel and cgroup v2 joins the cluster `local`, and leaves it again
 	@$(PYTEST) -v --durations=25
 
 machines: .venv/ready  ## the machines of ENV with everything that they need, but without services
@@ -95,8 +95,9 @@ e2e: e2e-local e2e-installed e2e-others  ## the cluster itself: converge, verify
 e2e-local e2e-installed e2e-others: .venv/ready
 	@$(PYTEST) -v --durations=25
 
+# The gate's first step. A guest needs all processors, so it joins the cluster `local` after the other tests.
 ci:
-	@.ci/run
+	@.ci/run guest
 
 # Both test a fresh clone of a commit, and remove all local machines of ours.
 gate: .venv/ready  ## before a release: CI, the upgrade, a restore and the node operations; COMMIT= and PART= choose

@@ -63,7 +63,7 @@ CHECK: tuple[Lane, ...] = (
 # Two clusters at once are too slow for the limits of their services.
 BEFORE_LOCAL: tuple[Lane, ...] = (
     ("e2e-installed",),
-    ("machines", "guest-disks"),
+    ("machines",),
     ("e2e-others", "programs"),
     *CHECK,
     ("simulation",),
@@ -72,17 +72,16 @@ BEFORE_LOCAL: tuple[Lane, ...] = (
 WITH_LOCAL: tuple[Lane, ...] = (
     ("e2e-local",),
     ("services-others",),
+    ("services-backup",),
     ("services-console",),
     ("services-router",),
     ("services-agents",),
     ("services-scheduler",),
 )
-# A host with a kernel of its own joins the cluster `local` when no other test uses it. It needs all processors.
-GUESTS: tuple[Lane, ...] = (("guest",),)
 BASICS = Stage((("basic-programs",),), 1)
 STAGES = {
     "check": (BASICS, Stage(CHECK, 4)),
-    "test": (BASICS, Stage(BEFORE_LOCAL, 3), Stage(WITH_LOCAL, 3, sets_up=True), Stage(GUESTS, 1)),
+    "test": (BASICS, Stage(BEFORE_LOCAL, 3), Stage(WITH_LOCAL, 3, sets_up=True)),
 }
 
 _printing = Lock()

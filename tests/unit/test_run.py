@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 from pathlib import Path
 
@@ -61,4 +62,5 @@ def test_our_makefile_runs_every_part_once() -> None:
 def selected(*targets: str) -> list[str]:
     """Return the parts that our Makefile would pass to pytest."""
     words = subprocess.check_output(["make", "--dry-run", *targets], cwd=Path(run.__file__).parents[1], text=True)
-    return [word.removeprefix("--part=") for word in words.split() if word.startswith("--part=")]
+    further = [part for target in re.findall(r"(?m)^\.ci/run (.+)", words) for part in selected(*target.split())]
+    return [word.removeprefix("--part=") for word in words.split() if word.startswith("--part=")] + further
