@@ -205,6 +205,7 @@ class Engine:
             self.registry,
             app_of,
             locked=locked,
+            reached=self.edges.reach,
             may_launch=lambda app: self.mesos.connected and self.queue.delay_until(app) <= 0,
             report=self.statuses.failing,
             stop=unhealthy,

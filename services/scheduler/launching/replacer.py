@@ -30,6 +30,7 @@ _LOOK_AGAIN, _SETTLE = 1.0, 0.02  # seconds
 class Replacer:
     """`run()` works until it is cancelled. `locked(app id)`: a deployment or a drain starts the successors.
 
+    `reached(task id)`: all edges reach it. They tell only during a deployment or a drain.
     `may_launch(app)`: Mesos is connected, and no earlier failure delays the application.
     `report(instance, cause)` records a failure, once. `stop(instance, cause)` follows it, at once or later.
     `changed(app id)` is called when the result of `successors` may have changed.
@@ -41,6 +42,7 @@ class Replacer:
         app_of: Callable[[str], App | None],
         *,
         locked: Callable[[str], bool],
+        reached: Callable[[str], bool],
         may_launch: Callable[[App], bool],
         report: Callable[[Instance, str], None],
         stop: Callable[[Instance, str], None],
@@ -50,6 +52,7 @@ class Replacer:
         self._registry = registry
         self._app_of = app_of
         self._locked = locked
+        self._reached = reached
         self._may_launch = may_launch
         self._report = report
         self._stop = stop
@@ -82,14 +85,16 @@ class Replacer:
         """Stop the instances of one application that may stop now."""
         app, instances = self._app_of(app_id), list(self._registry.of(app_id).values())
         before, spared = self._spared.get(app_id, set()), dict[str, str]()
-        has_healthy = any(each.condition is Condition.RUNNING and each.healthy for each in instances)
-        is_locked = self._locked(app_id)
+        healthy = [each for each in instances if each.condition is Condition.RUNNING and each.healthy]
+        has_healthy, is_locked = bool(healthy), self._locked(app_id)
+        awaits = app is not None and app.labels.get(labels.AWAIT_EDGES) == labels.ON
+        is_relieved = is_locked and any(not awaits or self._reached(each.task_id) for each in healthy)
         for instance in filter(_fails, instances):
             if (cause := health.over_limit(instance.checks, instance.health)) is None:
                 continue
             if instance.id not in before:
                 self._report(instance, cause)
-            is_needed = not has_healthy or (instance.id in before and not is_locked)
+            is_needed = not has_healthy or (instance.id in before and not is_relieved)
             if app is None or pins.has_data(app) or not instance.was_healthy or not is_needed:
                 self._stop(instance, cause)
                 continue

@@ -14,6 +14,8 @@ from services.scheduler.definitions.app import Constraint, HealthCheck
 from services.scheduler.instances.health import AGENT, REPORTS, Check, Health, over_limit
 from services.scheduler.instances.instance import Condition
 from services.scheduler.launching import replacer
+from utopia_lib.messages.edge_report import Report
+from utopia_lib.model.definition import labels
 
 WEB = "/team/web"
 CHECK = HealthCheck(protocol="MESOS_HTTP", path="/", port_index=0, max_consecutive_failures=1)
@@ -163,6 +165,24 @@ def test_a_cancelled_release_stops_none_that_gets_requests() -> None:
         assert old <= running(cluster)
 
     story(play)
+
+
+def test_a_spared_one_stays_until_the_edges_reach_the_next_release() -> None:
+    async def play(cluster: Cluster, old: set[str]) -> None:
+        edges = cluster.core.engine.edges
+        edges.patience = 600
+        edges.take(Report("edge-1"))
+        cluster.silent.add("one")
+        set_health(cluster, old)
+        cluster.core.engine.replacer.check(WEB)
+        await cluster.deploy(cluster.changed(cluster.core.root.apps()[WEB], cmd="two"), wait=False)
+        await cluster.until(lambda: cluster.healthy(WEB), "the next release is healthy")
+        cluster.core.engine.replacer.check(WEB)
+        assert old <= running(cluster)
+        edges.take(Report("edge-1", reached=frozenset(running(cluster) - old)))
+        await cluster.until(lambda: not old & running(cluster), "the failing one stops")
+
+    story(play, 1, labels={labels.AWAIT_EDGES: labels.ON})
 
 
 @pytest.mark.parametrize(
