@@ -6,6 +6,7 @@ So a story costs no imports and no start, and cannot depend on the stories befor
 import asyncio
 import json
 import os
+import random
 import select
 import signal
 import traceback
@@ -69,6 +70,7 @@ def _commands(world, name):
 def _play(world, name, details):
     signal.signal(signal.SIGVTALRM, signal.default_int_handler)
     signal.setitimer(signal.ITIMER_VIRTUAL, CPU_SECONDS)
+    random.seed(name)  # Python seeds it anew in a fork, with real chance
     story, began, error = world.story, world.loop.now, ""
     try:
         world.loop.run(asyncio.wait_for(_commands(world, name), STORY_SECONDS))

@@ -58,8 +58,8 @@ def test_the_journals_of_0_4_0_continue_from_each_step():
     require_success(*play([f"upgrade:{OlderRelease('0.4.0').folder}"]).values())
 
 
-def test_a_seed_replays_exactly_in_another_order_and_environment(outcomes):
-    again = play(SEEDS[: len(THEMES)][::-1], PYTHONHASHSEED="4711", TZ="Asia/Kathmandu")
+def test_a_story_replays_exactly_in_another_order_and_environment(outcomes):
+    again = play([*SEEDS[: len(THEMES)][::-1], next(iter(SCENARIOS))], PYTHONHASHSEED="4711", TZ="Asia/Kathmandu")
     for seed, outcome in again.items():
         assert outcome["story"] == outcomes[seed]["story"]
         assert outcome["digest"] == outcomes[seed]["digest"]
