@@ -22,6 +22,7 @@ from bootstrap.operations.stores import removals as rewinding
 from services.backup import commands, removals, server, store, take
 from services.backup.damage import repair
 from services.backup.parts.zookeeper import session
+from services.console.api import limits
 from services.console.platform import removals as handing
 from services.console.settings import Endpoints
 from utopia_lib.backups import access
@@ -110,6 +111,7 @@ class Platform:
 @pytest.fixture
 def platform(tmp_path, zookeeper, monkeypatch):
     monkeypatch.setattr(handing, "WAIT_SECONDS", 60.0)
+    monkeypatch.setattr(limits, "SECONDS", 120.0)  # a request includes that wait
     with backup_data.running(tmp_path) as certificates:
         yield Platform(tmp_path, zookeeper, certificates)
 

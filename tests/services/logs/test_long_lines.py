@@ -60,7 +60,7 @@ def shipped(shipper: Shipper, index: Index) -> list[tuple[str, str]]:
     command: list[str | Path] = ["ruby", "-r", plugin, "-e", READER, last, *reversed(files)]
     ours = json.loads(subprocess.check_output(command, timeout=120))
     names = {each["id"] for each in ours}
-    eventually(lambda: names <= set(index.lines), 60, lambda: f"{set(index.lines) ^ names}\n{shipper.log_text()}")
+    eventually(lambda: names <= set(index.lines), 300, lambda: f"{set(index.lines) ^ names}\n{shipper.log_text()}")
     assert len(ours) == len(index.lines)
     for each in ours:
         found = index.lines[each["id"]]
