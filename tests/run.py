@@ -48,40 +48,31 @@ class Stage(NamedTuple):
     sets_up: bool = False
 
 
-CHECK: tuple[Lane, ...] = (
+UNITS: tuple[Lane, ...] = (
     ("unit-bootstrap",),
     ("unit-scheduler",),
     ("unit-services",),
-    ("lint",),
     ("unit-salt",),
-    ("states",),
-    ("releases",),
     ("unit-artifacts",),
 )
-# Long lanes first, so that all workers end at about the same time. Tests of services mostly wait, so there are more
-# workers than processors. An idle cluster needs processor time too, so `local` starts after the parts that compute.
-# Two clusters at once are too slow for the limits of their services.
-BEFORE_LOCAL: tuple[Lane, ...] = (
-    ("e2e-installed",),
-    ("machines",),
-    ("e2e-others", "programs"),
-    *CHECK,
-    ("simulation",),
-    ("site",),
-)
-WITH_LOCAL: tuple[Lane, ...] = (
-    ("e2e-local",),
+CHECK: tuple[Lane, ...] = (*UNITS, ("lint",), ("states",), ("releases",))
+# Long lanes first, so that all workers end at about the same time. Tests of services often wait, so there are more
+# workers than processors. Two clusters at once are too slow for the limits of their services.
+FIRST: tuple[Lane, ...] = (("e2e-installed",), ("machines",), ("e2e-others", "programs"), *UNITS, ("releases",))
+SERVICES: tuple[Lane, ...] = (
     ("services-others",),
-    ("services-backup",),
     ("services-console",),
+    ("services-backup",),
     ("services-router",),
     ("services-agents",),
     ("services-scheduler",),
 )
+# The many processes of `local` leave another lane a sixth of a processor, so only parts without time limits join it.
+WITH_LOCAL: tuple[Lane, ...] = (("e2e-local",), ("lint", "states", "site"))
 BASICS = Stage((("basic-programs",),), 1)
 STAGES = {
     "check": (BASICS, Stage(CHECK, 4)),
-    "test": (BASICS, Stage(BEFORE_LOCAL, 3), Stage(WITH_LOCAL, 3, sets_up=True)),
+    "test": (BASICS, Stage(FIRST, 3), Stage((*SERVICES, ("simulation",)), 3), Stage(WITH_LOCAL, 2, sets_up=True)),
 }
 
 _printing = Lock()
