@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import logging
 import shutil
 import ssl
@@ -97,12 +98,12 @@ class Member:
         Path(self._settings.socket_folder, _SOCKET).unlink(missing_ok=True)  # after a kill
         process = await asyncio.create_subprocess_exec(*self._command(), *first_start, cwd=self._settings.socket_folder)
         try:
-            await self._watch(process)
+            removed = await self._watch(process)
         finally:
             if process.returncode is None:
                 process.terminate()  # a leader hands over
                 await process.wait()
-        if (process.returncode or 0) >= 0 and SERVING in (await self._states()).values():
+        if (removed or (process.returncode or 0) >= 0) and SERVING in (await self._states()).values():
             self._forget()  # it was removed, or its files are damaged. The others have a majority without it
         if self._leaves:
             await asyncio.sleep(_LEFT_SECONDS)
@@ -157,7 +158,8 @@ class Member:
         names = {added["member"]["ID"]: self._settings.name}
         return ",".join(f"{names.get(each['ID'], each['ID'])}={each['peerURLs'][0]}" for each in added["members"])
 
-    async def _watch(self, process: asyncio.subprocess.Process) -> None:
+    async def _watch(self, process: asyncio.subprocess.Process) -> bool:
+        """Return False when etcd exits, and True if it keeps waiting for a store that has removed it."""
         exited, had_data, published, last = asyncio.ensure_future(process.wait()), False, False, ""
         while not (await asyncio.wait([exited], timeout=_AGAIN_SECONDS))[0]:
             if had_data and not self._has_data():
@@ -176,6 +178,20 @@ class Member:
                 if str(error) != last:
                     log.info("cannot check the members yet: %s", error)
                 last = str(error)
+                if not published and await self._is_removed():
+                    log.warning("the store has removed this member: stopping etcd, to join again")
+                    return True
+        return False
+
+    async def _is_removed(self) -> bool:
+        """Ask the other gates. etcd learns it only from a member at an address that it has saved."""
+        for name, state in (await self._states()).items():
+            if state == SERVING:
+                with contextlib.suppress(http.RequestError):
+                    listed = (await self.call("cluster/member/list", at=self._others[name]))["members"]
+                    own = self._settings.name
+                    return not any(each.get("name") == own or self._peer in each["peerURLs"] for each in listed)
+        return False
 
     async def _tend(self) -> None:
         """Promote a learner, and remove former members."""

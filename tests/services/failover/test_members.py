@@ -4,10 +4,9 @@ import asyncio
 import json
 import shutil
 import subprocess
-from functools import partial
 
 import pytest
-from harness.etcd import Member, Store
+from harness.etcd import HOST, Member, Store
 from harness.free_ports import free_port
 from harness.waiting import eventually
 
@@ -24,12 +23,16 @@ def running(tmp_path_factory):
 
 @pytest.fixture
 def store(running):
-    async def write():
-        async with running.client() as client:
+    write(running)
+    return running
+
+
+def write(store):
+    async def put():
+        async with store.client() as client:
             await client.put(DATABASE, "sync", "b")
 
-    asyncio.run(write())
-    return running
+    asyncio.run(put())
 
 
 def records(store):
@@ -40,9 +43,29 @@ def records(store):
     return asyncio.run(read())
 
 
-def names(member):
+def entries(member):
     status, text = member.ask("/v3/cluster/member/list", {})
-    return sorted(each.get("name", "") for each in json.loads(text)["members"]) if status == 200 else []
+    return json.loads(text)["members"] if status == 200 else []
+
+
+def names(member):
+    return sorted(each.get("name", "") for each in entries(member))
+
+
+def id_at(member, asked):
+    """Return the id that `asked` lists at the present address of `member`, or None."""
+    peer = f"https://{HOST}:{member.peer_port}"
+    return next((each["ID"] for each in entries(asked) if each["peerURLs"] == [peer]), None)
+
+
+def move(store, member, witness):
+    """Give it another address. The others' settings must have the former one, or they remove it after 10 s."""
+    member.kill()
+    member.peer_port = free_port()
+    member.start()
+    eventually(lambda: id_at(member, witness), 60, member.log)
+    store.wait([member, witness])
+    write(store)  # etcd saves only with the next entry that a change is committed
 
 
 def test_the_founder_joins_again_after_the_loss_of_its_folder(store):
@@ -81,15 +104,32 @@ def test_a_member_at_a_new_address_replaces_a_dead_one(store):
     assert (records(store), names(store.members[-1])) == (RECORDS, ["store-0", "store-1", "store-2"])
 
 
-def test_a_member_keeps_its_data_at_another_address(store):
-    moved = store.members[-1]
-    moved.kill()
-    moved.peer_port = free_port()
-    moved.start()
-    listed = partial(store.members[0].ask, "/v3/cluster/member/list", {})
-    eventually(lambda: f":{moved.peer_port}" in listed()[1], 60, moved.log)
+@pytest.mark.parametrize("others_move", [False, True], ids=["etcd is told", "etcd reaches nobody"])
+def test_a_member_that_was_removed_in_its_absence_joins_again(store, others_move):
+    first, second, absent = store.members
+    absent.kill()  # the settings of the others still lack it
+    eventually(lambda: names(first) == [first.name, second.name], 60, first.log)
+    if others_move:
+        move(store, first, second)
+        move(store, second, first)
+    absent.start()
+
+    def serves():
+        if absent.process.poll() is not None:
+            absent.start()  # as systemd does
+        return absent.ask("/health")[0] == 200
+
+    eventually(serves, 120, absent.log)
     store.wait()
-    assert (records(store), len(names(moved))) == (RECORDS, 3)
+    assert (records(store), names(absent)) == (RECORDS, ["store-0", "store-1", "store-2"])
+
+
+def test_a_member_keeps_its_data_at_another_address(store):
+    moved, witness, _ = store.members
+    former = eventually(lambda: id_at(moved, witness), 60, witness.log)
+    move(store, moved, witness)
+    store.wait()
+    assert (records(store), len(names(moved)), id_at(moved, witness)) == (RECORDS, 3, former)
 
 
 def test_members_that_leave_take_no_majority_with_them(store):
