@@ -68,12 +68,12 @@ class Member:
             raise http.RequestError(http.Fault.ANSWER, f"{method}: {answer.text.strip()[:200]}")
         return answer.json()
 
-    async def health(self) -> tuple[str, str]:
+    async def health(self, seconds: float | None = None) -> tuple[str, str]:
         """Return the state, and why this member cannot take writes, or ""."""
         if not self._has_data():
             return EMPTY, self._waits
         try:
-            async with http.within(_HEALTH_SECONDS):
+            async with http.within(seconds or _HEALTH_SECONDS):
                 await self.call("kv/range", {"key": encoded("/")})  # a majority must confirm it
                 errors = (await self.call("maintenance/status")).get("errors", ())
         except http.RequestError:
@@ -87,7 +87,8 @@ class Member:
 
     async def leave(self) -> None:
         """Leave the store for good, so that the others keep a majority. Raise RequestError."""
-        if (await self.health())[0] == SERVING and len((await self.call("cluster/member/list"))["members"]) > 1:
+        state, _ = await self.health(2 * _SECONDS)  # a slow store is not one without a majority
+        if state == SERVING and len((await self.call("cluster/member/list"))["members"]) > 1:
             own = (await self.call("maintenance/status"))["header"]["member_id"]
             self._leaves = True
             await self.call("cluster/member/remove", {"ID": own})
