@@ -6,7 +6,7 @@ PYTEST  = $(BIN)/python -m pytest tests --part=$@
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-backup services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels ci gate rota test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-three-hosts bench-applications bench-endurance bench-ansible bench-roll bench-database bench-standby bench-proof bench-node bench-nodes bench-first-run bench-set bench-flood bench-log-reading bench-init bench-commands destroy remove-machines clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-backup services-logs services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels ci gate rota test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-three-hosts bench-applications bench-endurance bench-ansible bench-roll bench-database bench-standby bench-proof bench-node bench-nodes bench-first-run bench-set bench-flood bench-log-reading bench-init bench-commands destroy remove-machines clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -67,9 +67,9 @@ unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states rele
 simulation: .venv/ready  ## scheduler, consoles and router in virtual time, with seeded commands and faults
 	@$(PYTEST) -q
 
-services: services-agents services-scheduler services-console services-router services-backup services-others  ## real programs on loopback
+services: services-agents services-scheduler services-console services-router services-backup services-logs services-others  ## real programs on loopback
 
-services-agents services-scheduler services-console services-router services-backup services-others: .venv/ready
+services-agents services-scheduler services-console services-router services-backup services-logs services-others: .venv/ready
 	@$(PYTEST) -q --durations=25
 
 basic-programs: .venv/ready

@@ -51,6 +51,7 @@ PARTS = {
     "services-console": _services("console"),
     "services-router": _services("router"),
     "services-backup": _services("backup"),
+    "services-logs": _services("logs"),
     "services-others": Part(("services",)),
     "e2e-local": Part(("e2e",), local=True),
     "e2e-installed": _e2e("hosts/laptop"),

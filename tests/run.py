@@ -64,6 +64,7 @@ SERVICES: tuple[Lane, ...] = (
     ("services-console",),
     ("services-backup",),
     ("services-router",),
+    ("services-logs",),
     ("services-agents",),
     ("services-scheduler",),
 )
