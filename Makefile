@@ -6,7 +6,7 @@ PYTEST  = $(BIN)/python -m pytest tests --part=$@
 # Tests start our programs hundreds of times. Compiling them anew each time takes a quarter of their start.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-backup services-logs services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels ci gate rota test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-three-hosts bench-applications bench-endurance bench-ansible bench-roll bench-database bench-standby bench-proof bench-node bench-nodes bench-first-run bench-set bench-flood bench-log-reading bench-init bench-commands destroy remove-machines clean
+.PHONY: help cluster test check lint reference docs site pictures unit unit-bootstrap unit-salt unit-artifacts unit-services unit-scheduler states releases simulation basic-programs programs downloads services services-agents services-scheduler services-console services-router services-backup services-logs services-others guest guest-disks machines e2e e2e-local e2e-installed e2e-others wheels ci gate rota test-times nightly-guests molecule test-box kvm-access bench bench-nomad bench-traefik bench-index bench-host bench-small-host bench-three-hosts bench-applications bench-endurance bench-ansible bench-roll bench-database bench-standby bench-proof bench-node bench-nodes bench-first-run bench-set bench-flood bench-log-reading bench-init bench-commands destroy remove-machines clean
 
 help:            ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -164,8 +164,11 @@ bench-traefik: .venv/ready  ## HTTPS requests and their log against Traefik, on 
 bench-index: .venv/ready  ## the bytes of a request in the log index, against release 0.5.0; needs root
 	@$(BIN)/python tests/bench/bench_index.py $(ARGS)
 
-bench-host: .venv/ready  ## the first setup and the idle cost of one host, against release 0.5.0
+bench-host: .venv/ready  ## the first setup and the idle cost of one host, against release 0.6.0
 	@$(BIN)/python tests/bench/bench_host.py $(ARGS)
+
+bench-small-host: .venv/ready  ## whether a host with 2 GB gets through a setup, a deployment, an upgrade and a backup
+	@$(BIN)/python tests/bench/bench_small_host.py $(ARGS)
 
 bench-three-hosts: .venv/ready  ## how soon three hosts work again after the loss of each one
 	@$(BIN)/python tests/bench/bench_three_hosts.py $(ARGS)

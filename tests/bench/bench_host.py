@@ -1,4 +1,4 @@
-"""Measure the first setup of one host, and then its idle processor time: the checkout against release 0.5.0, in turn.
+"""Measure the first setup of one host, then its idle processor time and memory: the checkout against 0.6.0, in turn.
 
     python tests/bench/bench_host.py [--rounds 3] [--warm-up 90] [--seconds 60]
 
@@ -12,6 +12,7 @@ from __future__ import annotations
 import argparse
 import os
 import re
+import secrets
 import statistics
 import subprocess
 import sys
@@ -20,12 +21,15 @@ import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
 
+import yaml
 from bench_first_run import alternating, busy_seconds, environment
 from clients import host_memory
+from labs import sleeping_salt
 from labs.bare_hosts import JUMP, USER, Bare, BareHosts
 from labs.lab import Run
 from labs.older_release import OlderRelease
@@ -34,11 +38,12 @@ from bootstrap.drivers.docker_cli import docker
 from bootstrap.ssh import known_hosts
 from bootstrap.state import journal
 
-OLDER, NEW = "0.5.0", "checkout"
-GOAL_SETUP, GOAL_IDLE = 0.6, 1.0
+OLDER, NEW = "0.6.0", "checkout"
+GOAL_SETUP, GOAL_IDLE, GOAL_MEMORY = 1.0, 1.0, 0.6
 NAME, NETWORK, ADDRESS = "bench-host", "172.30.166.0/24", "172.30.166.10"
 HOST = JUMP  # the only name that lets the operator in directly
 WHOLE, COMPUTER = "whole host", "this computer, with its kernel"
+BACKUPS = "/srv/backups"
 CGROUPS = Path("/sys/fs/cgroup")
 
 
@@ -67,26 +72,46 @@ class Operator:
 
 @dataclass(frozen=True)
 class Result:
-    """`setup`: seconds. `idle`: processor seconds a minute, by unit."""
+    """`setup`: seconds. `idle`: processor seconds a minute, by unit. `memory`: MiB, by unit."""
 
     setup: float
     idle: Mapping[str, float]
+    memory: Mapping[str, float]
 
 
 @contextmanager
-def bare_host(program: Path) -> Iterator[tuple[Operator, str]]:
+def bare_host(program: Path, memory: int = host_memory.LIMIT) -> Iterator[tuple[Operator, str]]:
     """Yield an operator who has the topology of a new host, and the host's container."""
     with tempfile.TemporaryDirectory(prefix="utopia-host.", dir="/var/tmp") as scratch:
         operator, hosts = Operator(program, Path(scratch)), BareHosts(NAME, NETWORK, ADDRESS, Path(scratch, "keys"))
         try:
-            hosts.make([Bare(HOST, ADDRESS, nested=True, memory=f"{host_memory.LIMIT}m")], routed=True)
+            hosts.make([Bare(HOST, ADDRESS, nested=True, memory=f"{memory}m")], routed=True)
             hosts.give_sources(HOST)
             key = known_hosts.fingerprint(hosts.host_keys[HOST]).split()[1]
             access = f"--host={USER}@{ADDRESS}", f"--key={hosts.key}", f"--host-key={ADDRESS}={key}"
             operator.run("init", NAME, *access, f"--domain={NAME}.internal", "--lab")
+            hosts.run(HOST, f"mkdir {BACKUPS}")
+            _add_backups(operator.folder)
             yield operator, hosts.container(HOST)
         finally:
             hosts.remove()
+
+
+def _add_backups(folder: Path) -> None:
+    """A lab has none by default, but a host in production has."""
+    file = folder / NAME / "cluster.yaml"
+    topology = yaml.safe_load(file.read_text())
+    topology["settings"]["utopia-backup"] = {"destination": BACKUPS}
+    file.write_text(yaml.safe_dump(topology, sort_keys=False))
+    password = Path(environment(folder)["UTOPIA_STATE_DIR"], NAME, "secrets/given-backup-password")
+    password.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    password.touch(mode=0o600)
+    password.write_text(secrets.token_hex(24))
+
+
+def on_host(container: str, script: str) -> str:
+    """Run a script as root."""
+    return docker("exec", container, "sh", "-c", script, timeout=120)
 
 
 def set_up(operator: Operator, *options: str) -> float:
@@ -138,26 +163,36 @@ def measure(name: str, program: Path, warm_up: float, seconds: float) -> Result:
     print(f"--- {name}, at a load of {os.getloadavg()[0]:.1f}")
     with bare_host(program) as (operator, container):
         setup = set_up(operator)
+        if name == NEW:
+            sleeping_salt.let_sleep(partial(on_host, container))
         time.sleep(warm_up)
-        result = Result(setup, idle(container, seconds))
-        print(f"idle: {result.idle[WHOLE]:.2f} processor seconds a minute")
+        spent, memory = idle(container, seconds), host_memory.by_unit(partial(on_host, container))
+        result = Result(setup, spent, memory | {WHOLE: sum(memory.values())})
+        print(f"idle: {result.idle[WHOLE]:.2f} processor seconds a minute, and {result.memory[WHOLE]:.0f} MiB")
         operator.run("verify", "--env", NAME)  # a service that has stopped would look frugal
     return result
 
 
-def report(old: Sequence[Result], new: Sequence[Result]) -> bool:
-    """Print the medians of all rounds, and return whether both goals are met."""
-    units = {unit for result in (*old, *new) for unit in result.idle}
-    rows = {unit: [statistics.median(each.idle.get(unit, 0) for each in side) for side in (old, new)] for unit in units}
-    print(f"\n{'idle processor seconds a minute':44}{OLDER:>10}{NEW:>10}")
+def compare(title: str, old: Sequence[Mapping[str, float]], new: Sequence[Mapping[str, float]]) -> float:
+    """Print each unit's median of all rounds, and return the ratio of the whole host."""
+    units = {unit for each in (*old, *new) for unit in each}
+    rows = {unit: [statistics.median(each.get(unit, 0) for each in side) for side in (old, new)] for unit in units}
+    print(f"\n{title:44}{OLDER:>10}{NEW:>10}")
     for unit, (before, after) in sorted(rows.items(), key=lambda row: -max(row[1])):
         if max(before, after) >= 0.005:
             print(f"{unit:44}{before:10.2f}{after:10.2f}")
+    return rows[WHOLE][1] / rows[WHOLE][0]
+
+
+def report(old: Sequence[Result], new: Sequence[Result]) -> bool:
+    """Print the medians of all rounds, and return whether the goals are met."""
+    spent = compare("idle processor seconds a minute", [each.idle for each in old], [each.idle for each in new])
+    memory = compare("MiB in use", [each.memory for each in old], [each.memory for each in new])
     before, after = (statistics.median(each.setup for each in side) for side in (old, new))
-    ratio = rows[WHOLE][1] / rows[WHOLE][0]
     print(f"\nfirst setup: {after:.0f} s against {before:.0f} s, {after / before:.2f} times; the goal is {GOAL_SETUP}")
-    print(f"idle processor time of the {WHOLE}: {ratio:.2f} times; the goal is {GOAL_IDLE}")
-    return after / before <= GOAL_SETUP and ratio <= GOAL_IDLE
+    print(f"idle processor time of the {WHOLE}: {spent:.2f} times; the goal is {GOAL_IDLE}")
+    print(f"its memory: {memory:.2f} times; the goal is {GOAL_MEMORY}")
+    return after / before <= GOAL_SETUP and spent <= GOAL_IDLE and memory <= GOAL_MEMORY
 
 
 def main() -> int:

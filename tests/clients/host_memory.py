@@ -18,15 +18,21 @@ echo Files: $(du -skxc /run /tmp /dev/shm | tail -n 1 | cut -f 1) kB tmpfs
 """
 
 
-def check(run: Callable[[str], str]) -> str:
-    """Assert that 2 GB are offered and free, and return the figures. `run`: a shell command as root on the host.
-
-    Applications count as used, so call it while only the sample application runs, and Salt sleeps.
-    """
+def by_unit(run: Callable[[str], str]) -> dict[str, float]:
+    """Return the MiB in use. `run`: a shell command as root on the host."""
     units: dict[str, float] = {}
     for size, unit in re.findall(r"(\d+) kB ?(\S*)", run(_PROCESSES)):
         name = unit.removesuffix(".service") or "others"
         units[name] = units.get(name, 0) + int(size) / 1024
+    return units
+
+
+def check(run: Callable[[str], str]) -> str:
+    """Assert that 2 GB are offered and free, and return the figures.
+
+    Applications count as used, so call it while only the sample application runs, and Salt sleeps.
+    """
+    units = by_unit(run)
     offered = int(re.findall(r"mem:(\d+)", run("cat /etc/mesos/agent.env"))[0])
     used = round(sum(units.values()))
     listed = ", ".join(f"{name} {size:.0f}" for name, size in sorted(units.items(), key=lambda unit: -unit[1]))
