@@ -33,6 +33,9 @@ _printing = threading.Lock()
 def main(order: Mapping[str, Any]) -> int:
     """Carry out an order of `AdminStore`, and return the exit status."""
     store = Store(entries={row["name"]: _entry(row) for row in order["entries"]})
+    served = {path.name for path in Path(order["served"]).glob("*")}
+    if served:
+        _give_way()
     for scheme, proxy in apt_sources.proxies().items():  # mmdebstrap does not read apt's configuration
         os.environ[f"{scheme}_proxy"] = proxy
     try:
@@ -40,12 +43,27 @@ def main(order: Mapping[str, Any]) -> int:
         with build_tools.removed_afterwards(order["packages"], _progress, lambda text: _print({"warning": text})):
             if order["refresh"]:
                 base_image.refresh(store, _progress)
-            _fill(store, order["names"])
+            (_fill_in_turn if served else _fill)(store, order["names"])
     except OperatorError as error:
         _print({"error": error.as_json()})
         return error.status
-    _prune(store, {path.name for path in Path(order["served"]).glob("*")})
+    _prune(store, served)
     return 0
+
+
+def _give_way() -> None:
+    """Protect the services of a running node: builds get one processor, and die first if memory runs out."""
+    os.sched_setaffinity(0, [max(os.sched_getaffinity(0))])
+    Path("/proc/self/oom_score_adj").write_text("1000", encoding="ascii")
+
+
+def _fill_in_turn(store: Store, names: list[str]) -> None:
+    """Run one build or download at a time. Together they take twice the memory."""
+    _install(store.programs(names))
+    wheelhouse.ensure(_progress)
+    inputs_first = reversed([entry.name for entry in store.missing(names)])
+    for name in dict.fromkeys([*inputs_first, *names]):
+        store.ensure([name], _progress)
 
 
 def _fill(store: Store, names: list[str]) -> None:

@@ -65,7 +65,7 @@ def compile_stub(stub: stubs.Library, target: Path, work: Path) -> None:
 def build_programs(root: Path, work: Path) -> None:
     """Compile the launchers into the tree at `root`, whose lib folder already has the library."""
     sources = sorted({source for *_, sources in PROGRAMS.values() for source in (ALWAYS, *sources)})
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
+    with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         list(pool.map(lambda source: run(["g++", *COMPILE, "-c", str(SOURCES / source)], work), sources))
         list(pool.map(lambda name: _link(name, root, work), PROGRAMS))
     build_fork_clients(root / "usr/lib/utopia-mesos/libexec", work)

@@ -137,6 +137,33 @@ def test_the_wheels_of_the_services_follow_those_of_salt(node: Node, monkeypatch
     assert order == ["salt", "service-wheels"]
 
 
+def test_a_running_node_fetches_and_builds_in_turn(node: Node, monkeypatch) -> None:
+    order: list[object] = []
+    monkeypatch.setattr(on_admin, "_install", lambda _programs: order.append("tools"))
+    monkeypatch.setattr(wheelhouse, "ensure", lambda _progress: order.append("salt"))
+    monkeypatch.setattr(Store, "ensure", lambda _store, names, _progress: order.append(names))
+    on_admin._fill_in_turn(Store(entries=catalogue.load()), ["services", "service-wheels", BUILT])
+    assert order[:2] == ["tools", "salt"]
+    assert {len(names) for names in order[2:]} == {1}
+    assert order.index(["service-wheels"]) < order.index(["services"])
+    assert order.count([BUILT]) == order.count(["service-wheels"]) == 1
+
+
+@pytest.mark.parametrize("is_running", [False, True])
+def test_builds_give_way_to_the_services_of_a_running_node(node: Node, monkeypatch, is_running: bool) -> None:
+    seen, compiler = node.folder / "seen", node.folder / "bin" / "gcc"
+    compiler.parent.mkdir()
+    compiler.write_text(f'#!/bin/sh\necho $(nproc) $(cat /proc/self/oom_score_adj) >{seen}\nexec /usr/bin/gcc "$@"\n')
+    compiler.chmod(0o755)
+    monkeypatch.setenv("PATH", f"{compiler.parent}:{os.environ['PATH']}")
+    Path(admin_store._SERVED).mkdir(parents=True)
+    if is_running:
+        Path(admin_store._SERVED, "0" * 64).touch()
+    node.store().ensure([BUILT])
+    ours = [str(os.process_cpu_count()), Path("/proc/self/oom_score_adj").read_text().strip()]
+    assert seen.read_text().split() == (["1", "1000"] if is_running else ours)
+
+
 def test_only_old_and_unused_files_are_deleted(node: Node) -> None:
     used = Store().ensure([SUPPLIED], print)[SUPPLIED].path
     for name in ("served", "old", "young"):
