@@ -15,8 +15,8 @@ from utopia_lib.model.definition.databases import ENGINES
 
 pytestmark = [pytest.mark.services, pytest.mark.nightly, pytest.mark.timeout(900)]
 
-CLIENTS = {
-    "postgres": "PGPASSWORD=first-password /usr/lib/postgresql/*/bin/psql -h $0 -U app -c",
+CLIENTS = {  # an image for an upgrade has two versions of PostgreSQL
+    "postgres": "PGPASSWORD=first-password $(ls /usr/lib/postgresql/*/bin/psql | tail -n 1) -h $0 -U app -c",
     "mariadb": "MYSQL_PWD=first-password mariadb -h $0 -u app app -e",
 }
 LOCKS = {"postgres": "BEGIN; ALTER TABLE t ADD b int", "mariadb": "LOCK TABLES t WRITE"}
@@ -90,7 +90,7 @@ def test_the_timer_visits_only_older_databases_of_the_platform(monkeypatch):
 def older_image(image):
     """Return an image whose server starts without the settings, as in release 0.6.0."""
     lines = (
-        f"FROM {image}\nUSER root\nRUN sed -i 's/, [*]_WATCH_CLIENTS//' /opt/utopia/database/postgres.py\nUSER database"
+        f"FROM {image}\nUSER root\nRUN sed -i 's/[*]_WATCH_CLIENTS, //' /opt/utopia/database/postgres.py\nUSER database"
     )
     words = ["docker", "build", "--quiet", "--tag=utopia-test-older-postgres", "-"]
     subprocess.run(words, input=lines, text=True, check=True, capture_output=True)
