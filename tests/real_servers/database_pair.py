@@ -113,6 +113,17 @@ class Pair:
 
         eventually(is_requested, 60, lambda: f"no switch: {self.records}")
 
+    def switch_until(self, primary):
+        """Repeat the request. Patroni drops one that comes while it takes its lock again after an outage."""
+
+        def is_primary():
+            seen = self.records
+            if seen.leader and seen.standby == primary and seen.texts.get("failover") in (None, "{}"):
+                self.as_console(lambda console: pairs.switch(console, APP, seen))
+            return seen.leader == primary
+
+        eventually(is_primary, 90, lambda: f"no switch: {self.records}")
+
     async def keep(self, console):
         relays = [await asyncio.start_server(_relay(each.port), self._gateway) for each in self.store.members]
         await self._admit(console)

@@ -98,5 +98,5 @@ def test_a_new_pair_of_the_newest_version_serves_without_the_store(tmp_path):
                 time.sleep(1)
         finally:
             store.signal(signal.SIGCONT)
-        pair.switch()
+        pair.switch_until(TWIN)
         pair.wait_for(TWIN, FIRST)
