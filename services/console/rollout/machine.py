@@ -67,7 +67,8 @@ class Machine:
         """Report a service that has not answered in several turns."""
         self._missed += 1
         if self._missed == MISSED and self.journal.step != steps.ENDED:
-            text = f"{error.service} does not answer; the deployment continues when it does"
+            reason = "".join(f" ({line})" for line in error.lines)  # waiting does not cure a refused login
+            text = f"{error.service} does not answer{reason}; the deployment continues when it does"
             await self.turn(lambda turn: turn.say(text), reads=False)
 
     async def close(self) -> None:

@@ -246,9 +246,8 @@ def test_marathon_goes_away_during_a_deployment(lab: ConsoleLab, app: str) -> No
             client.deploy(apps[1], utopia_yaml(apps[1], 2))
         assert caught.value.status == 503  # it is 504 after 10 s, when the console gives up any request
         assert caught.value.document["error"]["status"] == 7
-        for event in client.events(apps[0], 2):
-            if event["text"].startswith("Marathon does not answer"):
-                break
+        said = next(e["text"] for e in client.events(apps[0], 2) if e["text"].startswith("Marathon does not answer"))
+        assert "refused" in said, said
     finally:
         lab.scheduler.start()
     eventually(lab.marathon_leads, 60, lab.logs)
