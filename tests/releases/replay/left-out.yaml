@@ -27,6 +27,7 @@ needs the real data folders of hosts:
   - utopia data accept --may-be-empty
   - utopia data move
   - utopia data remove --former
+  - utopia data rescue
   - utopia database accept
   - utopia database move
 needs the backup service and real hosts:
@@ -38,6 +39,7 @@ needs the backup service and real hosts:
   - utopia database restore
 needs real containers:
   - utopia database import
+  - utopia database switch
   - utopia run
 needs the registries of two environments:
   - utopia deploy --from

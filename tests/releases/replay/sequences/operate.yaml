@@ -33,6 +33,7 @@ people:
     - echo "$PASSWORD" | utopia login $URL$(grep -o -m1 '/welcome/[^"]*' ~/invitation) --ca ~/ca.pem --password-stdin
     - {run: utopia admin people remove dev1, may fail: true}
     - echo "$PASSWORD" | utopia login $URL --user operator --ca ~/ca.pem --password-stdin
+    - utopia admin people change dev2 --team shop --team pay
     - utopia admin people list
     - utopia admin people remove dev2
 
