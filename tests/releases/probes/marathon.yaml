@@ -13,7 +13,8 @@ apps:
       portMappings: [{containerPort: 80, hostPort: 0, name: http}]
       volumes: [{containerPath: /data, hostPath: /srv/web, mode: RW}]
     healthChecks: [{protocol: MESOS_HTTP, path: /health}]
-  - {id: /sick, healthChecks: [{protocol: COMMAND, command: {value: check}}]}
+  # Without a limit of failures, or the answers would depend on the record's age.
+  - {id: /sick, healthChecks: [{protocol: COMMAND, command: {value: check}, maxConsecutiveFailures: 0}]}
   - {id: /rolling, healthChecks: [{protocol: MESOS_TCP}]}
   - {id: /plain}
   - {id: /db, env: {BAMBOO_TCP_PORT: "15432"}}
