@@ -34,10 +34,12 @@ class OlderRelease:
     ) -> Run:
         """Run its `bootstrap` or `utopia` to the end."""
         started = time.monotonic()
+        # 0.1.0 builds Mesos with the first g++ that it finds, and only what Debian 12's builds starts on a node.
+        path = f"/usr/bin:{os.environ['PATH']}" if self.number == "0.1.0" else os.environ["PATH"]
         done = subprocess.run(
             [self.folder / ".venv" / "bin" / program, *args],
             cwd=cwd or self.folder,
-            env={**os.environ, "PYTHONPATH": "", **(env or {})},
+            env={**os.environ, "PYTHONPATH": "", "PATH": path, **(env or {})},
             input=typed,
             capture_output=True,
             text=True,
