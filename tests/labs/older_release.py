@@ -34,7 +34,7 @@ class OlderRelease:
     ) -> Run:
         """Run its `bootstrap` or `utopia` to the end."""
         started = time.monotonic()
-        # 0.1.0 builds Mesos with the first g++ that it finds, and only what Debian 12's builds starts on a node.
+        # 0.1.0 builds Mesos with the first g++ on the PATH. Its programs start on a node only if that is Debian 12's.
         path = f"/usr/bin:{os.environ['PATH']}" if self.number == "0.1.0" else os.environ["PATH"]
         done = subprocess.run(
             [self.folder / ".venv" / "bin" / program, *args],
