@@ -30,8 +30,7 @@ class Browser:
         headers = {**HTML, "Cookie": self.cookie, "Origin": self.environment.url}
         headers["Content-Type"] = "application/x-www-form-urlencoded"
         with closing(connection.opened(self.environment.url, self.environment.ca, 120)) as edge:
-            edge.request("GET" if form is None else "POST", path, form and urlencode(form), headers)
-            answer = edge.getresponse()
+            answer = edge.ask("GET" if form is None else "POST", path, form and urlencode(form).encode(), headers)
             page = Page(answer.status, answer.read().decode(), answer.headers)
         assert page.status in (200, 303), page.text
         self.cookie = page.headers.get("Set-Cookie", self.cookie).partition(";")[0]

@@ -43,8 +43,7 @@ def slow(local, tmp_path):
 def get(path):
     chosen = environments.chosen(lab.NAME)
     with closing(connection.opened(chosen.url, chosen.ca, 60)) as edge:
-        edge.request("GET", path, headers={"Authorization": f"Bearer {chosen.token}"})
-        answer = edge.getresponse()
+        answer = edge.ask("GET", path, headers={"Authorization": f"Bearer {chosen.token}"})
         document = json.load(answer)
     assert answer.status == 200, document
     return document
