@@ -27,7 +27,7 @@ def seen(drafts: Sequence[Draft], result: Result) -> dict[str, conversion_seen.S
 
 def _lack(drafts: Sequence[Draft], key: str, result: Result) -> str:
     """Return what a service lacked in the trial, and would have on the platform."""
-    own = [each for each in drafts if key in (each.key, release_key(each))]
+    own = [each for each in drafts if key in (each.key, *each.joined, release_key(each))]
     if missing := [used.key for each in own for used in each.named if used.key in result.skipped]:
         return f"{names.some(missing)} did not run"
     if not result.observed[key].outside:
@@ -40,7 +40,8 @@ def _lack(drafts: Sequence[Draft], key: str, result: Result) -> str:
 
 def _seen_of(observed: trial.Observed, *, is_fair: bool) -> conversion_seen.Seen:
     ports = dict.fromkeys(observed.ports, conversion_seen.UNKNOWN)
-    if observed.port in ports and observed.is_http is not None:
+    # A web server that lacks its database may cut each connection.
+    if observed.port in ports and (observed.is_http or (observed.is_http is False and is_fair)):
         ports[observed.port] = (
             conversion_seen.PAGE
             if observed.is_page
@@ -68,7 +69,8 @@ def add_notes(drafts: Sequence[Draft], result: Result) -> None:
             for text in observed.notes:
                 if text not in observed.doubts:  # those are for a single container
                     draft.note(CHECK, "trial", text)
-            if observed.check is False and "command" in draft.settings.get("health", ()):
+            has_failed = observed.check is False and not _lack(drafts, key, result)
+            if has_failed and "command" in draft.settings.get("health", ()):
                 advice = "a deployment waits for it, unlike Compose. Correct it, or remove it from `health`"
                 draft.note(CHECK, "healthcheck", f"it never passed in the trial, and {advice}", is_danger=True)
             _note_files(draft, observed)

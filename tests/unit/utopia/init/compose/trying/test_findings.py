@@ -53,3 +53,30 @@ def test_a_program_that_cannot_start_gets_its_cause(convert):
     web = Observed(app="shop/web", state="failed", exit_status=126, cause="its mode is 644", remedy="run chmod")
     found = findings.open_problems(convert({"services": {"web": {"image": "server"}}}), Result({"web": web}))
     assert found == {"web": "ended with exit status 126; its mode is 644; run chmod"}
+
+
+@pytest.mark.parametrize("is_tried", [True, False])
+def test_a_service_without_its_database_is_not_judged(is_tried, load):
+    text = """services:
+      web:
+        build: .
+        ports: ['8000:8000']
+        environment: {PGHOST: db}
+        healthcheck: {test: [CMD, probe]}
+        depends_on: {migrate: {condition: service_completed_successfully}}
+      migrate: {build: ., command: migrate, environment: {PGHOST: db}}
+      db: {image: 'postgres:15'}
+    """
+    project = load({"compose.yaml": text, "Dockerfile": "FROM debian"})
+    converted = partial(converting.convert, project, project.folder, "shop", lambda _: None)
+    observed = {
+        "web": Observed(app="shop/web", state="listens", port=8000, ports=(8000,), is_http=False, check=False),
+        "migrate": Observed(app="shop/web", state="failed", once=True, exit_status=1, outside="db: no such name"),
+    }
+    result = Result(observed, {} if is_tried else {"db": ("this machine lacks the image postgres:15",)})
+    drafts = converted(seen=findings.seen(converted(), result))
+    findings.add_notes(drafts, result)
+    web = next(each for each in drafts if each.key == "web")
+    assert web.settings.get("private", False) == is_tried
+    assert any("never passed" in each.reason for each in web.notes) == is_tried
+    assert findings.open_problems(drafts, result)["migrate"].endswith("db did not run") != is_tried
