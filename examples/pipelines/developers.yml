@@ -21,7 +21,7 @@ jobs:
         with: {python-version: '3.14'}
       - name: Install utopia  # a console of another release redirects to its own wheel
         run: pip install "$CONSOLE/utopia-0.7.0-py3-none-any.whl"
-      - run: utopia validate
+      - run: utopia validate --all
 
   deploy:
     needs: validate
@@ -42,4 +42,4 @@ jobs:
       - name: Build, push and deploy  # fails if the release is rolled back
         env:
           UTOPIA_TOKEN: ${{ secrets.UTOPIA_TOKEN }}
-        run: utopia deploy -e "$CONSOLE" --tag "$GITHUB_SHA" --wait 10m
+        run: utopia deploy --all -e "$CONSOLE" --tag "$GITHUB_SHA" --wait 10m

@@ -119,5 +119,6 @@ def test_the_pipeline_of_developers_has_real_commands() -> None:
     found = calls(EXAMPLES / "developers.yml", "utopia")
     modules = [utopia.cli.parser_of(name).parse_args(words).run.__module__ for name, *words in found]
     assert modules == ["utopia.cli.validate", "utopia.cli.deploy"]
+    assert all("--all" in words for words in found), "a converted Compose project has no utopia.yaml"
     found = calls(EXAMPLES / "previews.yml", "utopia")
     assert [utopia.cli.parser_of(name).parse_args(words).end for name, *words in found] == [False, True]
